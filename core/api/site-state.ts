@@ -20,7 +20,7 @@ export const SiteState = Type.Object({
   tokens: StoredTokens,
   /** Ids of deleted tokens, so that no node brings them back. */
   deleted: Type.Array(Type.String()),
-  /** The files of unfinished moves and drills, by name. */
+  /** What a daemon leaves to the next one, by name: unfinished moves and drills, removals, and the fingerprints of its keys. */
   work: Type.Record(Type.String(), Type.String()),
   /** The nodes that have run the daemon, oldest first. */
   runs: Type.Array(Type.Object({ node: Type.String(), sinceEpochMs: Type.Number() })),

@@ -41,6 +41,8 @@ import { copiesDocument, type CopiesDocument } from '../ring/member/copies-docum
 import type { ReportsDocument } from '../ring/report/heard-reports.ts';
 import type { ChangeSettings } from './grant/send-to-site.ts';
 import { ringOfDaemon } from './http/missed-removals.ts';
+import { formerKey } from '../ring/member/key-rotation.ts';
+import { keyFingerprint } from '../ring/wire/authentication.ts';
 import { ownSite } from './site/own-site.ts';
 
 export interface ControlPlane {
@@ -131,7 +133,10 @@ interface OpenedParts {
   readonly place: ApiWorld['place'];
 }
 
-type OwnParts = Omit<ApiWorld, keyof OwnWorld | 'moment' | 'upHere' | 'reports' | 'moves' | 'drills' | 'runs'>;
+type OwnParts = Omit<
+  ApiWorld,
+  keyof OwnWorld | 'moment' | 'upHere' | 'reports' | 'moves' | 'drills' | 'runs'
+>;
 
 function ownParts(options: ControlPlaneOptions, { live, sharing, place }: OpenedParts): OwnParts {
   const { settings, reloading, member, events, clock, log } = options;
@@ -212,20 +217,30 @@ async function sharingOf({
   settings: { stateDir, config },
   cluster,
   member,
+  clock,
   onFinding,
 }: ControlPlaneOptions): Promise<Sharing | null> {
   if (cluster?.seat === undefined) return null;
   const { shareWithNodes } = await import('./site/share-with-nodes.ts');
-  const key = () => Promise.resolve(ok(member.setup.key));
+  const { wasKeyEnded } = await import('./site/merge-files.ts');
   const first = cluster.seat.isOwn ? 'restart' : 'takeover';
-  return shareWithNodes({
+  const atStart = member.formerKey;
+  const sharing = await shareWithNodes({
     stateDir,
     ring: config.name,
     daemonNode: hostname(),
-    key,
+    key: () => Promise.resolve(ok(member.setup.key)),
+    acceptedKeys: () =>
+      [member.setup.key, formerKey(member, clock.now())].flatMap((key) =>
+        key === null ? [] : keyFingerprint(key),
+      ),
     first,
     onFinding,
   });
+  // This node remembers the key of its own last run, which a removed member may have.
+  const state = sharing.state() ?? emptySiteState;
+  if (atStart !== null && wasKeyEnded(state, keyFingerprint(atStart.key))) member.formerKey = null;
+  return sharing;
 }
 
 /** null: HTTPS is off. */

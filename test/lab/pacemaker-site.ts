@@ -16,6 +16,8 @@ export interface PacemakerSite<Node extends ClusterNode = LabHost> {
 export interface ClusterOptions {
   /** One of two nodes keeps running without the other; false: a single node has no quorum and stops its resources. */
   readonly isRunByHalf: boolean;
+  /** Corosync encrypts its messages with it, as after `pcs cluster setup`. The default is no encryption. */
+  readonly key?: Uint8Array;
 }
 
 interface ClusterPlan extends PacemakerSite<ClusterNode>, ClusterOptions {}
@@ -112,6 +114,10 @@ async function startNode(plan: ClusterPlan, node: ClusterNode): Promise<void> {
   await mkdir(folder);
   await writeFile(configuration, printCorosync(plan, join(folder, 'corosync-own.log')));
   await writeFile(join(folder, 'cib.xml'), firstCib());
+  if (plan.key !== undefined) {
+    await mkdir(join(folder, 'etc-corosync'));
+    await writeFile(join(folder, 'etc-corosync', 'authkey'), plan.key, { mode: 0o400 });
+  }
   for (const [name, file] of Object.entries(agents)) await copyFile(file, join(folder, name));
   const script = join(import.meta.dirname, 'pacemaker-node.bash');
   const { code, stderr } = await node.exec('bash', [script, folder], { timeoutMs: 60_000 });
@@ -134,18 +140,20 @@ function firstCib(): string {
 }
 
 /** Corosync requires that an opening brace ends its line. */
-function printCorosync({ name: site, nodes, isRunByHalf }: ClusterPlan, log: string): string {
+function printCorosync({ name: site, nodes, isRunByHalf, key }: ClusterPlan, log: string): string {
   const members = nodes.map(
     ({ name, address }, index) =>
       `  node {\n    ring0_addr: ${address}\n    name: ${name}\n    nodeid: ${String(index + 1)}\n  }\n`,
   );
   const twoNodes = nodes.length === 2 && isRunByHalf ? '  two_node: 1\n' : '';
+  const [transport, cipher, hash] =
+    key === undefined ? ['udpu', 'none', 'none'] : ['knet', 'aes256', 'sha256'];
   return `totem {
   version: 2
   cluster_name: ${site}
-  transport: udpu
-  crypto_cipher: none
-  crypto_hash: none
+  transport: ${transport}
+  crypto_cipher: ${cipher}
+  crypto_hash: ${hash}
   token: 3000
 }
 nodelist {

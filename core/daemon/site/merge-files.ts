@@ -28,6 +28,8 @@ export interface FileMerge {
   readonly key: AuthKey | null;
   /** The name of this node if the daemon runs here; null: `geo host serve` does. */
   readonly daemonNode: string | null;
+  /** The fingerprints of the ring's keys that the daemon accepts now. */
+  readonly acceptedKeys?: () => readonly string[];
   /** null: they are not loaded yet. */
   readonly tokens: TokenStore | null;
   /**
@@ -38,6 +40,9 @@ export interface FileMerge {
 }
 
 const WORK_FILES = ['moves.json', 'drills.json'] as const;
+/** Unlike unfinished work, the file of this node is better than none. */
+const REMOVALS_FILE = 'removed-members.json';
+const ACCEPTED_KEYS = 'accepted-keys';
 const RUNS_MAX = 50;
 
 /** Resolves with the merged state. Rejects if a file cannot be read or written. */
@@ -172,19 +177,26 @@ async function workOf(
   merge: FileMerge,
 ): Promise<Pick<SiteState, 'work' | 'runs'>> {
   const { stateDir, occasion } = merge;
-  const work: Record<string, string> = {};
-  for (const name of WORK_FILES) {
-    const left = occasion === 'takeover' ? inCib?.work[name] : undefined;
+  const previous = occasion === 'takeover' ? inCib : null;
+  const keys =
+    occasion === 'takeover' ? previous?.work[ACCEPTED_KEYS] : merge.acceptedKeys?.().join(' ');
+  const work: Record<string, string> = keys === undefined ? {} : { [ACCEPTED_KEYS]: keys };
+  for (const name of [...WORK_FILES, REMOVALS_FILE] as const) {
+    const left = previous?.work[name];
     if (left !== undefined) await writeFileAtomic(statePath(stateDir, name), left, 0o600);
     const text = await textOf(statePath(stateDir, name));
     if (text !== null) work[name] = text;
   }
   // Later, an old copy of the CIB must not shorten the list.
-  const known = (occasion === 'takeover' ? inCib : null) ?? readNodeCopy(stateDir)?.state;
+  const known = previous ?? readNodeCopy(stateDir)?.state;
   const runs = known?.runs ?? [];
   const run = runs.at(-1)?.node === node ? [] : [{ node, sinceEpochMs: Date.now() }];
   return { work, runs: [...runs, ...run].slice(-RUNS_MAX) };
 }
+
+/** Whether the last daemon of the site had stopped accepting that key. Ask right after the merge of a takeover. */
+export const wasKeyEnded = ({ work }: SiteState, fingerprint: string): boolean =>
+  work[ACCEPTED_KEYS]?.split(' ').includes(fingerprint) === false;
 
 /** Other hosts may trust this node under its own name, so `geo host serve` keeps the certificate that it had. */
 async function adoptCertificate(stateDir: string, site: string, own: string | null): Promise<void> {

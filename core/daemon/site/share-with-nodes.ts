@@ -9,7 +9,10 @@ import type { AuthKey } from '../../ring/wire/authentication.ts';
 import type { TokenStore } from '../http/token-store.ts';
 import { mergeFiles, type FileMerge } from './merge-files.ts';
 
-export interface SharingOptions extends Pick<FileMerge, 'stateDir' | 'ring' | 'daemonNode'> {
+export interface SharingOptions extends Pick<
+  FileMerge,
+  'stateDir' | 'ring' | 'daemonNode' | 'acceptedKeys'
+> {
   /** The ring's key at this moment. A failure means that this host has no usable ring yet. */
   readonly key: () => Promise<Result<AuthKey | null, Problem>>;
   readonly onFinding: (found: Problem) => void;

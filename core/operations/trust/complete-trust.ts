@@ -102,6 +102,19 @@ export async function performTrust(
   return failure(`no other host has one that works; run here: geo booth invite ${member}`);
 }
 
+/** A member that joins leaves its token only on the node that has the daemon. What stays missing shows in the next survey. */
+export async function copyTokensOfNodes(context: OperationContext): Promise<void> {
+  const here = context.here();
+  const [nodes, ring] = [await otherNodes(here), await here.ring()];
+  if (!nodes.ok || nodes.value.length === 0 || !ring.ok || !ring.value.likely.ok) return;
+  const [self, known] = [ring.value.likely.value, await rightsAtMembers(context)];
+  for (const { id, role, address } of hostsAmong(ring.value.config.members)) {
+    const caller = known.find(({ member }) => member.id === id)?.caller;
+    if (id !== self.id && caller?.rights.includes('administer') !== true)
+      await performTrust(context, { member: address.text, role, nodes: nodes.value, sites: [] });
+  }
+}
+
 /** Asks a host for its token for the member. That host logs the request. */
 async function workingToken(
   peer: Result<ApiPeer, Problem>,

@@ -1,4 +1,5 @@
 /** The agent for PostgreSQL at a site with two real Pacemaker nodes, beside an embedded site. */
+import { randomBytes } from 'node:crypto';
 import { afterAll, expect, test } from 'vitest';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -20,6 +21,7 @@ import {
 const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pacemaker'] as const;
 const [one, two] = sites;
 const SPARE = 'cluster2-node2';
+const NEW_ARBITRATOR = 'cluster3-node1';
 /** It moves with the booth group. */
 const SITE_TWO = '192.168.22.200';
 
@@ -39,7 +41,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
   };
 
   test('is cloned, promoted and demoted without a lost commit', { timeout: 400_000 }, async () => {
-    hosts = await makeDatabaseHosts(SPARE);
+    hosts = await makeDatabaseHosts(SPARE, NEW_ARBITRATOR);
     const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
     const execAt =
       (node: typeof two | typeof SPARE) =>
@@ -60,6 +62,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
         folder: hosts.folderOf(name),
         exec: execAt(name),
       })),
+      { isRunByHalf: true, key: randomBytes(256) },
     );
     await installDebianClusters(hosts);
     // The resource must be tied to the name of the node, which need not be the host name.
@@ -115,6 +118,50 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
       expect(await lostCommits(hosts, two)).toEqual([]);
     },
   );
+
+  test('a replaced member leaves no secret in force on either node', async () => {
+    const keys = () =>
+      Promise.all(
+        ([one, two, SPARE] as const).map((host) =>
+          hosts.say(host, 'sha256sum /etc/booth/booth.key'),
+        ),
+      );
+    const passwordAt = (site: typeof one | typeof two) =>
+      hosts.say(site, 'cut -d: -f5 /var/lib/postgresql/*/main.geobooth/pgpass');
+    await hosts.say(SPARE, 'geo host serve >/dev/null 2>&1 </dev/null &');
+    await moveBoothTo(SPARE);
+    await untilStatus(hosts, one, /\(ready, in sync\)/);
+    const [[oldKey], oldPassword] = [await keys(), await passwordAt(two)];
+    const [old, next] = [addresses['arbitrator-node'], addresses[NEW_ARBITRATOR]];
+    const replaced = hosts.run(
+      one,
+      `geo booth member replace ${old} ${next} --vote-only 2>/run/said`,
+    );
+    const join = await waitUntil(
+      'the join command',
+      () => hosts.say(one, "grep -o 'geo booth join .*' /run/said"),
+      PATIENCE,
+    );
+    await hosts.say(NEW_ARBITRATOR, join);
+    expect((await replaced).code, await hosts.say(one, 'cat /run/said')).toBe(0);
+    const newKeys = await keys();
+    expect(new Set(newKeys).size).toBe(1);
+    expect(newKeys).not.toContain(oldKey);
+    expect(await passwordAt(two)).not.toBe(oldPassword);
+    for (const node of [two, SPARE] as const) {
+      await moveBoothTo(node);
+      await untilStatus(hosts, one, /\(ready, in sync\)/);
+      expect(await hosts.say(node, 'cat /var/lib/geobooth/booth/removed-members.json')).toContain(
+        old,
+      );
+      // Each node has met only some of the members.
+      await hosts.say(node, 'geo booth secure');
+    }
+    await moveBoothTo(two);
+    await untilStatus(hosts, one, /\(ready, in sync\)/);
+    await hosts.nextCommit(two);
+    expect(await lostCommits(hosts, two)).toEqual([]);
+  });
 
   /** Unpacks a new report in /run/geobooth-report, and returns all its text. */
   const report = (site: typeof one | typeof two) =>

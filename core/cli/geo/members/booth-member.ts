@@ -7,10 +7,11 @@ import type { MemberPlan } from '../../../operations/members/plan-members.ts';
 import type { OperationContext } from '../../../operations/context.ts';
 import type { Plan } from '../../../operations/plan.ts';
 import type { Operation, Outcome } from '../../../operations/runner.ts';
+import { copyTokensOfNodes } from '../../../operations/trust/complete-trust.ts';
 import type { MemberEdit } from '../../../ring/config/edit/member.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import { kindsOf, misusedBecause, type Call } from '../../terminal/command.ts';
-import { runChange } from '../../terminal/run-change.ts';
+import { contextOf, runChange } from '../../terminal/run-change.ts';
 import { printJson, showDiff, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { configDiff } from '../booth-conf/edit-config.ts';
 
@@ -48,6 +49,7 @@ export async function runShowingProblems<Survey, Action, Planned extends Plan<Ac
   terminal: Terminal,
   operationFor: (context: OperationContext) => Operation<Survey, Action, Planned>,
 ): Promise<Outcome<Action, Planned>> {
+  await copyTokensOfNodes(contextOf(call, terminal));
   // The problems of a plan are shown before its waits, and only once.
   const shown = new Set<string>();
   const show = (problems: readonly Problem[]): void => {
@@ -77,7 +79,9 @@ export function reportMembers(
   tell(terminal, 'info', `the change has ended: ${members.join(', ')}`);
   for (const name of plan.removed.filter((one) => !isWitnessAddress(one)))
     tell(terminal, 'info', `on ${name} run now: geo booth stop && geo booth disable`);
-  return problems.some(({ code }) => code === 'secret-not-renewed') ? exitCode.partly : exitCode.success;
+  return problems.some(({ code }) => code === 'secret-not-renewed')
+    ? exitCode.partly
+    : exitCode.success;
 }
 
 function showPlan(

@@ -2,8 +2,9 @@
 import { problem } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { secureOperation } from '../../../operations/security/secure-operation.ts';
+import { copyTokensOfNodes } from '../../../operations/trust/complete-trust.ts';
 import { kindsOf, misusedBecause, type Call } from '../../terminal/command.ts';
-import { runChange } from '../../terminal/run-change.ts';
+import { contextOf, runChange } from '../../terminal/run-change.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import type { SecuritySurvey } from '../../../operations/security/plan-security.ts';
 
@@ -14,6 +15,7 @@ export async function secureRing(call: Call, terminal: Terminal): Promise<ExitCo
   if (!ring.ok) return tellErrors(terminal, ring.error);
   const { likely, key } = ring.value;
   if (key === null) return tellErrors(terminal, [noKey]);
+  await copyTokensOfNodes(contextOf(call, terminal));
   const kinds = await kindsOf(call);
   const isArbitrator = likely.ok && likely.value.role === 'arbitrator';
   const { state, plan, steps, problems } = await runChange(
@@ -42,7 +44,11 @@ export async function secureRing(call: Call, terminal: Terminal): Promise<ExitCo
   if (state !== 'done') return done.length === 0 ? exitCode.failure : exitCode.partly;
   if (problems.some(({ code }) => code === 'secret-known' || code === 'member-not-secured'))
     return exitCode.partly;
-  tell(terminal, 'info', planned.length === 0 ? 'there is nothing to close' : 'done; "geo doctor" checks the result');
+  tell(
+    terminal,
+    'info',
+    planned.length === 0 ? 'there is nothing to close' : 'done; "geo doctor" checks the result',
+  );
   return exitCode.success;
 }
 

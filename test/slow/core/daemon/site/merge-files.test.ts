@@ -5,7 +5,11 @@ import { assert, expect, test } from 'vitest';
 import { runsElsewhere } from '../../../../../core/api/site-state.ts';
 import { makePem } from '../../../../../core/host/make-certificate.ts';
 import { openTokens } from '../../../../../core/daemon/http/token-store.ts';
-import { mergeFiles, type FileMerge } from '../../../../../core/daemon/site/merge-files.ts';
+import {
+  mergeFiles,
+  wasKeyEnded,
+  type FileMerge,
+} from '../../../../../core/daemon/site/merge-files.ts';
 import { loadKey, type AuthKey } from '../../../../../core/ring/wire/authentication.ts';
 import { cib, inFolder, useCibOnFile } from '../../../../site/io/cib-on-file.ts';
 import { describeWith } from '../../../../support/requirements.ts';
@@ -117,6 +121,33 @@ describeWith(['linux', 'pacemaker-tools'], 'the state of a site', () => {
     await one.merge({ daemonNode: 'one', occasion: 'takeover', key: keyOf('another key') });
     expect(one.read('drills.json')).toBeNull();
   });
+
+  test('the record of removed members moves with the daemon, and an unreadable CIB leaves it', async () => {
+    const [one, two] = [await node('one'), await node('two')];
+    one.write('removed-members.json', 'one has left');
+    two.write('removed-members.json', 'nobody has left');
+    await one.start('restart');
+    await two.start();
+    expect(two.read('removed-members.json')).toBe('one has left');
+    await one.merge({ daemonNode: 'one', occasion: 'takeover', key: keyOf('another key') });
+    expect(one.read('removed-members.json')).toBe('one has left');
+  });
+
+  test.each([
+    { accepted: ['new'], isEnded: true },
+    { accepted: ['new', 'old'], isEnded: false },
+    { accepted: ['old'], isEnded: false },
+    { accepted: null, isEnded: false },
+  ])(
+    'after a daemon that accepted $accepted, the old key has ended: $isEnded',
+    async ({ accepted, isEnded }) => {
+      const [one, two] = [await node('one'), await node('two')];
+      await one.merge({ daemonNode: 'one', ...(accepted && { acceptedKeys: () => accepted }) });
+      const acceptedKeys = () => ['new', 'old'];
+      const state = await two.merge({ daemonNode: 'two', occasion: 'takeover', acceptedKeys });
+      expect(wasKeyEnded(state, 'old')).toBe(isEnded);
+    },
+  );
 
   test('nothing is written while nothing changes', async () => {
     const [one, two] = [await node('one'), await node('two')];
