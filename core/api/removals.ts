@@ -3,7 +3,8 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { orNull } from '../ring/report/or-null.ts';
 import { Removal, REMOVALS_MAX } from './security-routes.ts';
-import { administratorsIn, membersIn, type TokenRecord } from './token.ts';
+import { membersIn, type TokenRecord } from './token.ts';
+import { exceedsVoting } from './caller-rights.ts';
 
 /** The hosts of the ring, and their key. */
 const Membership = Type.Object({
@@ -35,7 +36,10 @@ export const hasEnded = (token: TokenRecord, { removed }: RemovalBook): boolean 
 export function withRemovals(book: RemovalBook, news: readonly Removal[]): RemovalBook {
   const all = [...book.removed, ...news].toSorted((one, other) => one.epochMs - other.epochMs);
   const latest = new Map(all.map((one) => [one.address, one]));
-  return { ...book, removed: all.filter((one) => latest.get(one.address) === one).slice(-REMOVALS_MAX) };
+  return {
+    ...book,
+    removed: all.filter((one) => latest.get(one.address) === one).slice(-REMOVALS_MAX),
+  };
 }
 
 /** The host has had the key that was in use when it was last seen among the members. */
@@ -50,7 +54,11 @@ export const removalOf = (
   keyFingerprint: last.keyFingerprint,
   knewData:
     last.members.some((one) => one.address === address && one.isSite) ||
-    administratorsIn(tokens).includes(address),
+    tokens.some(
+      (one) =>
+        one.user === address &&
+        (one.isRestricted || (exceedsVoting(one.rights) && one.purpose !== 'invitation')),
+    ),
 });
 
 /** A host that is listed again, as after a rollback, is no longer removed. */

@@ -15,6 +15,7 @@ export const StoredTokens = Type.Array(
     purpose: Type.Optional(Type.Enum(purposes)),
     isUsed: Type.Optional(Type.Boolean()),
     isVoteOnly: Type.Optional(Type.Boolean()),
+    isRestricted: Type.Optional(Type.Boolean()),
     limits: Type.Optional(
       Type.Object({ mayForce: Type.Boolean(), tickets: Type.Optional(Type.Array(Type.String())) }),
     ),

@@ -25,6 +25,8 @@ export interface TokenRecord {
   readonly isUsed?: boolean;
   /** The member of this invitation gets only `voterRights`. */
   readonly isVoteOnly?: boolean;
+  /** It has had more rights, so its user may know secrets. */
+  readonly isRestricted?: boolean;
   /** It has the right `operate` within these limits. `rights` lacks that right, because earlier releases would ignore the limits. */
   readonly limits?: OperateLimits;
 }

@@ -168,7 +168,8 @@ function tokenStore(
 function restricted(token: TokenRecord): readonly TokenRecord[] {
   if (token.purpose === 'invitation')
     return token.isUsed === true || token.isVoteOnly === true ? [token] : [];
-  return [{ ...token, rights: token.rights.filter((right) => voterRights.includes(right)) }];
+  const rights = token.rights.filter((right) => voterRights.includes(right));
+  return [rights.length < token.rights.length ? { ...token, rights, isRestricted: true } : token];
 }
 
 const isKept = ({ expiresEpochMs: end, purpose }: TokenRecord, now: number): boolean =>

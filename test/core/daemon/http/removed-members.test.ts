@@ -17,7 +17,12 @@ const membership = (keyFingerprint: string, ...addresses: string[]) => ({
 async function open() {
   const stateDir = mkdtempSync(join(tmpdir(), 'geobooth-removals-'));
   onTestFinished(() => rmSync(stateDir, { recursive: true, force: true, maxRetries: 5 }));
-  const world = { ring: membership('first', 'a', 'b', 'c', 'voter'), isChanging: false, theirs: [], logged: [] };
+  const world = {
+    ring: membership('first', 'a', 'b', 'c', 'voter'),
+    isChanging: false,
+    theirs: [],
+    logged: [],
+  };
   let now = 1000;
   const epochMs = () => (now += 1);
   const store = await tokensIn(stateDir, epochMs);
@@ -48,14 +53,22 @@ async function open() {
 
 test('a removal ends every token and invitation of that address at once, and no other', async () => {
   const { world, make, isValid, removals, store } = await open();
-  const tokens = [await make('c'), await make('c', { purpose: 'invitation' }), await make('c', {}), await make('b'), await make('ops', {})];
+  const tokens = [
+    await make('c'),
+    await make('c', { purpose: 'invitation' }),
+    await make('c', {}),
+    await make('b'),
+    await make('ops', {}),
+  ];
   world.ring = membership('second', 'a', 'b', 'voter');
   expect(tokens.map(isValid)).toEqual([false, false, false, true, true]);
   await removals.follow();
   await removals.follow();
   expect(withdrawnIn(store.list())).toEqual(['c']);
   expect(world.logged).toEqual(['member-withdrawn c']);
-  expect(removals.book().removed).toMatchObject([{ address: 'c', keyFingerprint: 'first', knewData: true }]);
+  expect(removals.book().removed).toMatchObject([
+    { address: 'c', keyFingerprint: 'first', knewData: true },
+  ]);
 });
 
 test('a rollback restores the tokens, but a later return needs new ones', async () => {
@@ -67,8 +80,20 @@ test('a rollback restores the tokens, but a later return needs new ones', async 
     expect([isValid(token), removals.book().removed[0].knewData]).toEqual([false, false]);
     const invited = await make('voter');
     world.ring = all;
-    expect([isValid(token), isValid(invited), removals.book().removed]).toEqual([isChanging, true, []]);
+    expect([isValid(token), isValid(invited), removals.book().removed]).toEqual([
+      isChanging,
+      true,
+      [],
+    ]);
   }
+});
+
+test('an arbitrator that was restricted may still know the secrets of the data', async () => {
+  const { world, make, removals, store } = await open();
+  await make('voter', { purpose: 'member', rights: ['read', 'key'] });
+  await store.restrict('voter');
+  world.ring = membership('first', 'a', 'b', 'c');
+  expect(removals.book().removed).toMatchObject([{ address: 'voter', knewData: true }]);
 });
 
 test('a removal while the daemon was stopped counts at its start', async () => {
