@@ -44,6 +44,7 @@ import { ringOfDaemon } from './http/missed-removals.ts';
 import { formerKey } from '../ring/member/key-rotation.ts';
 import { keyFingerprint } from '../ring/wire/authentication.ts';
 import { ownSite } from './site/own-site.ts';
+import { readFormerKey, removeFormerKey } from './reload/former-key.ts';
 
 export interface ControlPlane {
   readonly close: () => Promise<void>;
@@ -224,7 +225,6 @@ async function sharingOf({
   const { shareWithNodes } = await import('./site/share-with-nodes.ts');
   const { wasKeyEnded } = await import('./site/merge-files.ts');
   const first = cluster.seat.isOwn ? 'restart' : 'takeover';
-  const atStart = member.formerKey;
   const sharing = await shareWithNodes({
     stateDir,
     ring: config.name,
@@ -238,8 +238,10 @@ async function sharingOf({
     onFinding,
   });
   // This node remembers the key of its own last run, which a removed member may have.
-  const state = sharing.state() ?? emptySiteState;
-  if (atStart !== null && wasKeyEnded(state, keyFingerprint(atStart.key))) member.formerKey = null;
+  const own = first === 'takeover' ? await readFormerKey(stateDir, clock) : null;
+  if (own !== null && wasKeyEnded(sharing.state() ?? emptySiteState, keyFingerprint(own.key)))
+    await removeFormerKey(stateDir);
+  else member.formerKey ??= own;
   return sharing;
 }
 

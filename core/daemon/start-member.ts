@@ -75,7 +75,8 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
     random: newRandom(),
     formatTime: localTimeText,
     servesSince,
-    formerKey,
+    // The daemon on another node may have ended that key. The control plane adds it once it has read the CIB.
+    formerKey: cluster?.seat?.isOwn === false ? null : formerKey,
     revokeCostMs: cluster === null ? null : readRevokeCost(stateDir),
   };
   const journal = withoutHangs(memory.journal, defer);

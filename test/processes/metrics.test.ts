@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readSiteKey } from '../../core/client/here/site-key.ts';
 import { families } from '../../core/ring/metrics/families.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runCommand, runOrThrow } from '../support/run-command.ts';
@@ -112,13 +113,16 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
     expect([await idAt(1), await idAt(2)]).toEqual([id, id]);
   });
 
+  const askAsSite = (member: number, request: Parameters<typeof ask>[2]) =>
+    ask({ ...ring, key: readSiteKey(ring.stateDirOf(member)) }, member, request);
+
   /** The metrics of the holder while an agent there says that the other site lags. */
   async function withCopyBehind(): Promise<string> {
     const holder = (await textAt(1)).match(/^geobooth_ticket_held\{.*\} 1$/m) === null ? 2 : 1;
     const other = ring.addressOf(3 - holder);
     const set = async (attribute: string, value: string): Promise<void> => {
       const request = { command: 'attr-set', from: ring.idOf(holder), ticket: TICKET } as const;
-      expect(finalResult(await ask(ring, holder, { ...request, attribute, value }))).toBe(
+      expect(finalResult(await askAsSite(holder, { ...request, attribute, value }))).toBe(
         'success',
       );
     };
@@ -142,7 +146,7 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
       warnings: [],
       replicas: [],
     };
-    await ask(ring, 3 - holder, {
+    await askAsSite(3 - holder, {
       command: 'keeper',
       from: ring.idOf(holder),
       text: JSON.stringify({ ticket: TICKET, report }),

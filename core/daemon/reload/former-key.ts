@@ -76,7 +76,7 @@ async function touchKeyInUse(stateDir: string, clock: Clock): Promise<void> {
 }
 
 /** The stored previous key while it is valid; an expired or unreadable one is removed. */
-async function readFormerKey(stateDir: string, clock: Clock): Promise<FormerKey | null> {
+export async function readFormerKey(stateDir: string, clock: Clock): Promise<FormerKey | null> {
   const stored = await readStored(stateDir);
   if (stored === null) return null;
   const leftMs = Math.min(FORMER_KEY_MS, stored.untilEpochMs - clock.epochMs());

@@ -10,6 +10,9 @@ import { apiPortOf } from '../../client/here/api-port.ts';
 import { readSiteState } from '../../client/here/site-state-store.ts';
 import type { Here } from '../../client/here/here.ts';
 import { askTool } from '../../host/system-tool.ts';
+import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
+import { handleFor } from '../../client/member-handle.ts';
+import { memberAt, type OperationContext } from '../context.ts';
 
 export async function nodePeer(
   here: Here,
@@ -20,7 +23,8 @@ export async function nodePeer(
   const state = await readSiteState(here.stateDir, here.ringName, ring.ok ? ring.value.key : null);
   const [secret, fingerprint] = [state.secret, siteFingerprint(state)];
   // A ring without a key shares neither.
-  if (!ring.ok || ring.value.key === null || secret === null || fingerprint === null) return remotePeer(node, knownHosts);
+  if (!ring.ok || ring.value.key === null || secret === null || fingerprint === null)
+    return remotePeer(node, knownHosts);
   return ok({
     kind: 'remote',
     name: node,
@@ -31,6 +35,20 @@ export async function nodePeer(
     isPcsd: false,
   });
 }
+
+/** With the result, `memberAt` also reaches those nodes of this site for which this host has no token. */
+export const reachingNodes = (context: OperationContext): OperationContext => ({
+  reach: (host) =>
+    handleFor(async () => {
+      const known = await memberAt(context, host).peer();
+      if (known.ok) return known;
+      const nodes = await otherNodes(context.here());
+      return nodes.ok && nodes.value.includes(host)
+        ? nodePeer(context.here(), host, context.knownHosts)
+        : known;
+    }),
+  ...context,
+});
 
 /** The name of a node need not resolve. */
 function corosyncAddress(node: string): string | undefined {

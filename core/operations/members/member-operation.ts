@@ -23,6 +23,7 @@ import {
 } from './plan-members.ts';
 import { surveyMembers } from './survey-members.ts';
 import { renewAfterRemoval, type SecureOptions } from '../security/secure-operation.ts';
+import { reachingNodes } from '../apply/node-peer.ts';
 
 export interface WantedMembers extends MemberChoices {
   readonly edit: MemberEdit;
@@ -39,7 +40,7 @@ export const memberOperation = (
   wanted: WantedMembers,
 ): Operation<MemberSurvey, MemberAction, MemberPlan> => ({
   name: `member ${wanted.edit.kind}`,
-  survey: () => surveyMembers(context, wanted.edit, wanted.isForced),
+  survey: () => surveyMembers(reachingNodes(context), wanted.edit, wanted.isForced),
   plan: (survey) => planMembers(survey, wanted),
   perform: async (action, signal) => {
     const ring = await context.here().ring();
@@ -86,7 +87,8 @@ async function perform(action: MemberAction, change: Change): Promise<readonly P
     }
     case 'send': {
       const sent = action.action;
-      const problems = await configSender(context, { text: action.text, key: null }).perform(sent);
+      const sender = configSender(reachingNodes(context), { text: action.text, key: null });
+      const problems = await sender.perform(sent);
       if (sent.kind !== 'reload') return problems.map(asWarning);
       if (sent.host === self) return problems;
       if (problems.length === 0) context.inform(`${sent.host} has the new members`);

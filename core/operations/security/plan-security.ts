@@ -23,6 +23,8 @@ export interface SecuredData {
   readonly ticket: string;
   /** Those whose keeper reports, the primary first. */
   readonly sites: readonly string[];
+  /** Those that run the data without a report of its keeper, so nothing is known about them. */
+  readonly silent?: readonly string[];
   /** When the secrets in force were made; null: no keeper says. */
   readonly secretsEpochMs: number | null;
   readonly weaknesses: readonly {
@@ -92,6 +94,7 @@ export function planSecurity(
     problems: [
       ...strangers.flatMap(({ member, hosts }) => leftAt(member, hosts, removed)),
       ...key.problems,
+      ...(removed === null ? survey.data.flatMap(silentKeepers) : []),
       ...(removed === null ? [] : otherTokens(survey, removed)),
       ...(knewData && survey.hasWitness ? [witnessKnown] : []),
     ],
@@ -273,15 +276,27 @@ const witnessKnown = warning(
   'a host that has lost its rights may know the credentials of the witness: create new ones at its store, run "geo booth witness update" with them, and delete the old ones',
 );
 
+const silentKeepers = ({ ticket, silent = [] }: SecuredData): readonly Problem[] =>
+  silent.map((site) =>
+    warning(
+      'member-not-secured',
+      `the keeper of ${ticket} at ${site} does not report, so nothing is known about its replication; fix what "geo status" names, and run the command again`,
+    ),
+  );
+
 function dataSteps(
-  { ticket, sites, weaknesses }: SecuredData,
+  { ticket, sites, silent = [], weaknesses }: SecuredData,
   isKnown: boolean,
   closesAll: boolean,
 ): readonly SecurityStep[] {
   const step = (what: string, job: SecureDataTask['job']): SecurityStep => ({
     what,
     member: null,
-    action: { kind: 'data', task: { kind: 'secure-data', ticket, job }, sites },
+    action: {
+      kind: 'data',
+      task: { kind: 'secure-data', ticket, job },
+      sites: [...sites, ...silent],
+    },
   });
   const isWeak = closesAll && weaknesses.length > 0;
   // The secrets come last, because until then they may cross the network unprotected.

@@ -90,7 +90,12 @@ function dataIn({ members }: ReportsDocument): readonly SecuredData[] {
       keeper === undefined ? [] : { ticket, site: address, keeper, isFresh: problem === null },
     ),
   );
-  return [...new Set(keepers.map(({ ticket }) => ticket))].map((ticket) => {
+  const silent = members.flatMap(({ address, report }) =>
+    (report?.tickets ?? []).flatMap(({ ticket, obstacles }) =>
+      obstacles.some(({ code }) => code === 'keeper-silent') ? { ticket, site: address } : [],
+    ),
+  );
+  return [...new Set([...keepers, ...silent].map(({ ticket }) => ticket))].map((ticket) => {
     const own = keepers.filter((one) => one.ticket === ticket && one.isFresh);
     const rank = ({ keeper }: (typeof own)[number]): number =>
       Number(keeper.database.role !== 'primary');
@@ -98,6 +103,7 @@ function dataIn({ members }: ReportsDocument): readonly SecuredData[] {
     return {
       ticket,
       sites: sorted.map(({ site }) => site),
+      silent: silent.flatMap((one) => (one.ticket === ticket ? one.site : [])),
       secretsEpochMs: sorted[0]?.keeper.secretsEpochMs ?? null,
       weaknesses: own.flatMap(({ site, keeper: { weaknesses = [] } }) =>
         weaknesses.map((one) => ({ ...one, site })),

@@ -136,6 +136,7 @@ export async function completeTrust(
   context: OperationContext,
   signal: AbortSignal,
 ): Promise<readonly Problem[]> {
+  await copyTokensOfNodes(context);
   const { problems } = await runOperation(
     {
       name: 'complete trust',

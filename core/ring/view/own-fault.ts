@@ -74,7 +74,7 @@ export function ownFaultFinding(
     return finding('clock-skew', server, message, 'chronyc makestep');
   }
   const [model] = fault.against;
-  const message = `${text}, so they refuse its messages: this host needs ${authFile ?? 'the key'} of one of them; ${rejoinText(server, model?.address ?? 'MEMBER')}`;
+  const message = `${text}, so they refuse its messages: this host needs ${authFile ?? 'the key'} of one of them; ${rejoinText(server, model?.address ?? 'MEMBER')}; if ${server} was removed from the ring, run there: geo booth stop && geo booth disable`;
   return finding(
     'key-refused',
     server,

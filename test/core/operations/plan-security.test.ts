@@ -111,6 +111,7 @@ test.each([
   ['an arbitrator can run programs', { a: { administrators: ['b', 'v'] } }, ['restrict a', 'renewSecrets']],
   ['the removed member only voted', { a: removal('earlier', false), data: madeAt(0) }, []],
   ['a member has recorded a removal after the renewal', { a: removal('earlier'), b: { removed: [{ ...removal('earlier').removed[0], epochMs: 3 }] }, data: madeAt(2) }, []],
+  ['no keeper of a database reports', { data: [{ ticket: 'db', sites: [], silent: ['a'], weaknesses: [] }] }, ['! member-not-secured']],
   ['a member is down', { b: unreached('down') }, ['! member-not-secured']],
   ['a member has missed the return of another', { a: { removed: [{ ...removal('present').removed[0], address: 'b' }] } }, []],
 ])('geo booth secure, if %s', (_, changes, expected) => {

@@ -133,6 +133,12 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
     await untilStatus(hosts, one, /\(ready, in sync\)/);
     const [[oldKey], oldPassword] = [await keys(), await passwordAt(two)];
     const [old, next] = [addresses['arbitrator-node'], addresses[NEW_ARBITRATOR]];
+    const planned = await hosts.say(
+      SPARE,
+      `geo booth member replace ${old} ${next} --dry-run 2>&1`,
+    );
+    expect(planned).toContain(two);
+    expect(planned).not.toContain('geo booth sync');
     const replaced = hosts.run(
       one,
       `geo booth member replace ${old} ${next} --vote-only 2>/run/said`,
@@ -154,6 +160,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
       expect(await hosts.say(node, 'cat /var/lib/geobooth/booth/removed-members.json')).toContain(
         old,
       );
+      expect((await hosts.run(node, 'geo doctor')).stdout).not.toContain('still accepts');
       // Each node has met only some of the members.
       await hosts.say(node, 'geo booth secure');
     }

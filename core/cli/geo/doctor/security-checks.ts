@@ -47,7 +47,8 @@ export function diagnoseSecurity(survey: SecuritySurvey): readonly Diagnosis[] {
   const checked = survey.members.flatMap(({ address, security }) =>
     security === null ? [] : address,
   );
-  return found.length > 0 || survey.keyPath === null || checked.length === 0
+  const isKnown = checked.length > 0 && survey.data.every(({ silent = [] }) => silent.length === 0);
+  return found.length > 0 || survey.keyPath === null || !isKnown
     ? found
     : [
         good(

@@ -11,6 +11,8 @@ import { PostgresFailure } from '../server/failure.ts';
 
 const FETCH_MS = 5000;
 const INTRODUCE_MS = 30_000;
+/** A site that was removed and added again refuses its former tokens. */
+const NO_TOKEN: ReadonlySet<string> = new Set(['host-unknown', 'api-not-authorized']);
 
 /** Like `geo postgres standby`, this may need a token that only another node of this site has. */
 const completeTrust = ({ configPath, stateDir, isStateDirTold }: Here): Promise<void> =>
@@ -27,11 +29,11 @@ const completeTrust = ({ configPath, stateDir, isStateDirTold }: Here): Promise<
 
 export async function fetchSecrets(here: Here, ticket: string, site: string): Promise<Keyring> {
   const member = memberHandle(here, site);
-  if (!(await member.peer()).ok) await completeTrust(here);
-  const offer = await member.request(routes.postgresOffer, {
-    params: { ticket },
-    timeoutMs: FETCH_MS,
-  });
+  const ask = () =>
+    member.request(routes.postgresOffer, { params: { ticket }, timeoutMs: FETCH_MS });
+  const first = await ask();
+  const lacksToken = !first.ok && first.error.problems.some(({ code }) => NO_TOKEN.has(code));
+  const offer = lacksToken ? await completeTrust(here).then(ask) : first;
   if (!offer.ok) throw new PostgresFailure(offer.error.problems);
   return keyringIn(offer.value);
 }
