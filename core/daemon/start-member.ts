@@ -7,7 +7,7 @@ import { bootId } from '../host/boot-clock.ts';
 import { defer } from '../host/defer.ts';
 import { localTimeText } from '../host/local-time.ts';
 import { modeObstacles } from '../ring/member/mode-change.ts';
-import type { Recollection } from '../ring/member/model.ts';
+import type { FormerKey, Recollection } from '../ring/member/model.ts';
 import type { ClusterTicket, Log, MemberPorts } from '../ring/member/ports.ts';
 import { listsAtStart } from './journal/accepted-members.ts';
 import { rememberSelf } from './implied-self.ts';
@@ -64,9 +64,6 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
   const [obstacle, ...others] = modeObstacles(settings, recollection, clock.now());
   for (const found of others) logProblem(log, found);
   if (obstacle !== undefined) return err(obstacle);
-  const formerKey = await formerKeyAtStart(settings, clock, (found) => {
-    logWarning(log, found);
-  });
   const setup = {
     config,
     self,
@@ -75,8 +72,7 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
     random: newRandom(),
     formatTime: localTimeText,
     servesSince,
-    // The daemon on another node may have ended that key. The control plane adds it once it has read the CIB.
-    formerKey: cluster?.seat?.isOwn === false ? null : formerKey,
+    formerKey: await acceptedAtStart(start),
     revokeCostMs: cluster === null ? null : readRevokeCost(stateDir),
   };
   const journal = withoutHangs(memory.journal, defer);
@@ -98,6 +94,18 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
   memory.keepFrom(running.snapshot);
   memory.declareComplete(() => void seat?.keep());
   return ok(closable(running, keeper, log, maintainKeyFiles(stateDir, running.member, clock)));
+}
+
+/** A daemon on another node may have ended the former key. After a takeover, the control plane adds it once it has read the CIB. */
+async function acceptedAtStart({
+  settings,
+  cluster,
+  ports,
+}: MemberStart): Promise<FormerKey | null> {
+  const stored = await formerKeyAtStart(settings, ports.clock, (found) => {
+    logWarning(ports.log, found);
+  });
+  return cluster?.seat?.isOwn === false ? null : stored;
 }
 
 /** The daemon may have run on another host of the site since (R7). */

@@ -51,6 +51,10 @@ const values: Readonly<Record<string, string>> = {
   '--admin-user': 'admin',
   '--password-file': 'password',
   '--include': 'db.ini',
+  '--tls-ca': 'ca.crt',
+  '--tls-cert': 'own.crt',
+  '--tls-key': 'own.key',
+  '--allow-from': '192.0.2.0/24',
 };
 
 /** Which files a command works on, and how it answers: the lines without further options show these. */
