@@ -89,7 +89,8 @@ interface LimitedRights {
 /** Why a token cannot have these limits; null: it can. */
 export function faultOfLimits({ rights: held, limits }: LimitedRights): string | null {
   if (limits === undefined) return null;
-  if (!held.includes('operate')) return 'only the right operate can be limited, and the token lacks it';
+  if (!held.includes('operate'))
+    return 'only the right operate can be limited, and the token lacks it';
   return exceedsVoting(held)
     ? 'a token with the right administer or key cannot be limited, because either right allows everything'
     : null;

@@ -31,7 +31,10 @@ export type ChangeRecord = Static<typeof ChangeRecord>;
 export const ChangeRecorded = Type.Object({ server: name }, { title: 'ChangeRecorded' });
 
 export const RecordedChange = Type.Object(
-  { ...fields, address: Type.Optional(Type.String({ description: 'where the request came from' })),
-    credential: Type.String({ description: 'what the member has authenticated' }) },
+  {
+    ...fields,
+    address: Type.Optional(Type.String({ description: 'where the request came from' })),
+    credential: Type.String({ description: 'what the member has authenticated' }),
+  },
   { description: 'present: the event is the run of a command that changes the ring' },
 );

@@ -33,7 +33,10 @@ export const ChangeRequest = Type.Object(
       }),
     ),
     isForced: Type.Optional(
-      Type.Boolean({ description: 'grant without waiting for unreachable sites, also to a site whose data is behind: this can lose acknowledged writes, and run the service twice' }),
+      Type.Boolean({
+        description:
+          'grant without waiting for unreachable sites, also to a site whose data is behind: this can lose acknowledged writes, and run the service twice',
+      }),
     ),
     waitMs: Type.Optional(
       Type.Integer({
@@ -319,11 +322,16 @@ const HistoryRecordDocument = Type.Object({
   access: Type.Optional(
     Type.Object(
       { action: Type.String(), credential: Type.String(), address: Type.String() },
-      { description: 'a secret was transferred, rights were changed, or a protection was overridden' },
+      {
+        description:
+          'a secret was transferred, rights were changed, or a protection was overridden',
+      },
     ),
   ),
   address: Type.Optional(
-    Type.String({ description: 'of `grant` and `revoke`: from where the site has got the request' }),
+    Type.String({
+      description: 'of `grant` and `revoke`: from where the site has got the request',
+    }),
   ),
   event: Type.Enum(ticketEvents, {
     description:

@@ -15,7 +15,10 @@ import { clientId, findServer } from './find-server.ts';
 import type { OwnRing } from './here/own-ring.ts';
 import { readSiteKey, siteKeyIn, writeSiteKey } from './here/site-key.ts';
 
-type AskedRing = Pick<OwnRing, 'config' | 'key' | 'self' | 'daemonAt' | 'stateDir' | 'isPacemakerNode'>;
+type AskedRing = Pick<
+  OwnRing,
+  'config' | 'key' | 'self' | 'daemonAt' | 'stateDir' | 'isPacemakerNode'
+>;
 
 export interface CopyAsker {
   readonly ring: AskedRing;
@@ -126,10 +129,7 @@ export async function askKeeperDesk(
     ? `refuses the keys of this host (the ring's, and that of the site in ${asker.ring.stateDir}), or its time`
     : 'passes nothing on to keepers; wait until it has started, or upgrade it to this release of geobooth';
   return err(
-    problem(
-      'keeper-silent',
-      `${asker.ticket}: the daemon of ${asker.at ?? 'this site'} ${why}`,
-    ),
+    problem('keeper-silent', `${asker.ticket}: the daemon of ${asker.at ?? 'this site'} ${why}`),
   );
 }
 

@@ -22,7 +22,10 @@ export async function sitePeer(
   ring: OwnRing,
   site: RingMember,
 ): Promise<Result<SitePeer, Problem>> {
-  const [access, state] = await Promise.all([askAccess(ring, site), readSiteState(stateDir, ring.config.name, ring.key)]);
+  const [access, state] = await Promise.all([
+    askAccess(ring, site),
+    readSiteState(stateDir, ring.config.name, ring.key),
+  ]);
   if (!access.ok) {
     const { message, cause } = access.error;
     const text = `the daemon of this site does not run on this node, and cannot be asked on another one: ${message}`;

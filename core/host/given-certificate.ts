@@ -24,14 +24,21 @@ const unusable = (why: string): Result<never, Problem> =>
 function blocksIn(path: string, label: RegExp): Result<string, Problem> {
   const file = readBounded(path, { bytesMax: BYTES_MAX });
   if (!file.ok) return unusable(file.error.message);
-  const blocks = [...Buffer.from(file.value).toString().matchAll(/-----BEGIN ([A-Z0-9 ]+)-----[^]*?-----END \1-----/g)];
+  const blocks = [
+    ...Buffer.from(file.value)
+      .toString()
+      .matchAll(/-----BEGIN ([A-Z0-9 ]+)-----[^]*?-----END \1-----/g),
+  ];
   const wanted = blocks.flatMap(([block, name = '']) => (label.test(name) ? `${block}\n` : []));
   return wanted.length > 0
     ? ok(wanted.join(''))
     : unusable(`${path} has no ${label.source.toLowerCase()} in the format PEM, as ASCII text`);
 }
 
-export function readCertificate({ certificate, key }: CertificateFiles): Result<GivenCertificate, Problem> {
+export function readCertificate({
+  certificate,
+  key,
+}: CertificateFiles): Result<GivenCertificate, Problem> {
   const [chain, secret] = [blocksIn(certificate, /CERTIFICATE/), blocksIn(key, /PRIVATE KEY/)];
   if (!chain.ok) return chain;
   if (!secret.ok) return secret;
@@ -41,7 +48,9 @@ export function readCertificate({ certificate, key }: CertificateFiles): Result<
       return unusable(`all users can read the key; run: chmod 600 ${key}`);
     const first = new X509Certificate(chain.value);
     if (!first.checkPrivateKey(createPrivateKey(secret.value)))
-      return unusable(`the key in ${key} does not belong to the first certificate in ${certificate}`);
+      return unusable(
+        `the key in ${key} does not belong to the first certificate in ${certificate}`,
+      );
     const pem = secret.value + chain.value;
     // TLS refuses some certificates that can be read, such as those with a short key.
     createSecureContext({ key: pem, cert: pem, ca: [] });
@@ -59,7 +68,11 @@ export function watchCertificate(
   files: CertificateFiles,
   onFinding: (found: Problem) => void,
 ): () => GivenCertificate | null {
-  let [usable, failure, readAtMs]: [GivenCertificate | null, string, number] = [null, '', -Infinity];
+  let [usable, failure, readAtMs]: [GivenCertificate | null, string, number] = [
+    null,
+    '',
+    -Infinity,
+  ];
   const current = (): GivenCertificate | null => {
     if (performance.now() - readAtMs < READ_AGAIN_MS) return usable;
     readAtMs = performance.now();
@@ -74,13 +87,24 @@ export function watchCertificate(
 
 const SOON_MS = 14 * 86_400_000;
 
-export function certificateChecks(files: CertificateFiles | null, epochMs: number): readonly Diagnosis[] {
+export function certificateChecks(
+  files: CertificateFiles | null,
+  epochMs: number,
+): readonly Diagnosis[] {
   if (files === null) return [];
   const read = readCertificate(files);
   if (!read.ok) return [ofProblem('api-certificate', read.error)];
   const leftMs = read.value.endsEpochMs - epochMs;
   const end = new Date(read.value.endsEpochMs).toISOString().slice(0, 10);
-  if (leftMs > SOON_MS) return [good('api-certificate', `${files.certificate} is valid until ${end}`)];
+  if (leftMs > SOON_MS)
+    return [good('api-certificate', `${files.certificate} is valid until ${end}`)];
   const message = `${files.certificate} ${leftMs > 0 ? 'expires' : 'has expired'} on ${end}`;
-  return [bad('api-certificate', leftMs > 0 ? 'warning' : 'error', message, 'replace the file; no restart is needed')];
+  return [
+    bad(
+      'api-certificate',
+      leftMs > 0 ? 'warning' : 'error',
+      message,
+      'replace the file; no restart is needed',
+    ),
+  ];
 }

@@ -190,7 +190,9 @@ describe('names that the manual explains', () => {
     const events = namedIn('Logs');
     expect(events).toContain('state');
     const isLogged = (event: string): boolean =>
-      new RegExp(`(?:event: |request, |record\\(|tell\\(|log\\(turn, [^;]{0,60})'${event}'`).test(everything);
+      new RegExp(`(?:event: |request, |record\\(|tell\\(|log\\(turn, [^;]{0,60})'${event}'`).test(
+        everything,
+      );
     expect(events.filter((event) => !isLogged(event))).toEqual([]);
   });
 

@@ -16,7 +16,9 @@ const cellsOf = (line: string) =>
 
 export function rightsTable(): { parties: readonly string[]; rows: readonly RightsRow[] } {
   const [, section = ''] = readFileSync('docs/security.md', 'utf8').split('## Who can do what');
-  const [head = [], , ...body] = (/^\|.*Requests \|(?:\n\|.*)*/m.exec(section)?.[0] ?? '').split('\n').map(cellsOf);
+  const [head = [], , ...body] = (/^\|.*Requests \|(?:\n\|.*)*/m.exec(section)?.[0] ?? '')
+    .split('\n')
+    .map(cellsOf);
   const parties = head.slice(1, -1).map((cell) => cell.replaceAll(/[*`]/g, ''));
   const rows = body.map(([what = '', ...cells]) => ({
     what,

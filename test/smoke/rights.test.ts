@@ -2,7 +2,13 @@
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { addresses, makeDatabaseHosts, PATIENCE, sites, type Name } from '../interop/postgres/database-hosts.ts';
+import {
+  addresses,
+  makeDatabaseHosts,
+  PATIENCE,
+  sites,
+  type Name,
+} from '../interop/postgres/database-hosts.ts';
 import { bundleProgram } from '../support/bundle-program.ts';
 import { testWith } from '../support/requirements.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
@@ -29,7 +35,8 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
   const times = 'expire=10 renewal-freq=4 timeout=500ms retries=3';
   // The members must trust each other although site 1 shows the operator's certificate to everybody else.
   const issue = `umask 077; cd /etc/booth; openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=site -addext subjectAltName=IP:${addresses[one]} -keyout own.key -out own.crt`;
-  const settings = 'api-certificate = /etc/booth/own.crt\napi-certificate-key = /etc/booth/own.key\n';
+  const settings =
+    'api-certificate = /etc/booth/own.crt\napi-certificate-key = /etc/booth/own.key\n';
   await hosts.say(one, `cat >/etc/booth/booth.local.conf; ${issue}`, settings);
   await hosts.say(one, `geo booth setup ${members} tickets db ${times} web ${times}`);
   const invite = async (host: Name) =>
@@ -78,7 +85,9 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
   const verify = `curl -fsS --cacert /etc/booth/own.crt https://${addresses[one]}:19929/livez`;
   await waitUntil('the renewed certificate', () => hosts.say(one, verify), PATIENCE);
 
-  const { events } = JSON.parse(await hosts.say(one, 'geo history --limit 1000 --output-format json'));
+  const { events } = JSON.parse(
+    await hosts.say(one, 'geo history --limit 1000 --output-format json'),
+  );
   const recorded = (action: string, address: string) =>
     expect.objectContaining({ access: { action, address, credential: expect.any(String) } });
   expect(events).toEqual(

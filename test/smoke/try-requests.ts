@@ -33,7 +33,8 @@ async function onRingPort(target: string, key: AuthKey | null, content: object) 
   const conversation = tcpDial(key)(member, { from: 0, ...content });
   const answer = await conversation.next(20_000);
   conversation.close();
-  if (!answer.ok && answer.error.code !== 'answer-not-authentic') throw new Error(answer.error.message);
+  if (!answer.ok && answer.error.code !== 'answer-not-authentic')
+    throw new Error(answer.error.message);
   return answer.ok && answer.value.result !== 'auth-failed' ? answer.value : null;
 }
 
@@ -60,8 +61,21 @@ function contentOf(name: string): object {
   if (command === 'grant' || command === 'revoke-request') return { command, ticket, options: {} };
   if (command.startsWith('attr-')) return { command, ticket, attribute: 'a', value: 'v' };
   const site = '192.0.2.1';
-  const fields = { user: 'alice', address: site, reason: 'none', site, state: Object.keys(replicaStates)[0] };
-  return { command, ticket, ...fields, lagBytes: null, wanted: { kind: 'current', site }, token: null };
+  const fields = {
+    user: 'alice',
+    address: site,
+    reason: 'none',
+    site,
+    state: Object.keys(replicaStates)[0],
+  };
+  return {
+    command,
+    ticket,
+    ...fields,
+    lagBytes: null,
+    wanted: { kind: 'current', site },
+    token: null,
+  };
 }
 
 const agent = new Agent({ keepAlive: true, maxSockets: 1 });
@@ -72,10 +86,18 @@ function isServed(place: object, token: string | null, name: string): Promise<bo
   const [method, route, variant] = name.split(' ');
   const ticket = variant === 'other' ? 'web' : 'db';
   const path = route.replace('/T', `/${ticket}`).replaceAll(/\/[A-Z]+/g, '/unknown');
-  const body = variant ? JSON.stringify({ site: UNKNOWN_SITE, isForced: variant === 'forced' }) : '{';
+  const body = variant
+    ? JSON.stringify({ site: UNKNOWN_SITE, isForced: variant === 'forced' })
+    : '{';
   const headers = {
-    ...(method === 'GET' ? {} : { 'content-type': 'application/json', 'content-length': body.length }),
-    ...(token === null ? {} : path.startsWith('/remote/') ? { cookie: `token=${token}` } : { authorization: `Bearer ${token}` }),
+    ...(method === 'GET'
+      ? {}
+      : { 'content-type': 'application/json', 'content-length': body.length }),
+    ...(token === null
+      ? {}
+      : path.startsWith('/remote/')
+        ? { cookie: `token=${token}` }
+        : { authorization: `Bearer ${token}` }),
   };
   return new Promise((resolve, reject) => {
     const options = { ...place, method, path, headers, rejectUnauthorized: false, agent };
@@ -85,8 +107,11 @@ function isServed(place: object, token: string | null, name: string): Promise<bo
       if (path === '/events') reply.destroy();
       else reply.resume();
     };
-    const sent = 'host' in place ? overHttps(options, done) : overHttp({ ...options, agent: false }, done);
-    sent.on('error', (thrown) => (/EACCES|ENOENT/.test(thrown.message) ? resolve(false) : reject(thrown)));
+    const sent =
+      'host' in place ? overHttps(options, done) : overHttp({ ...options, agent: false }, done);
+    sent.on('error', (thrown) =>
+      /EACCES|ENOENT/.test(thrown.message) ? resolve(false) : reject(thrown),
+    );
     sent.end(method === 'GET' ? undefined : body);
   });
 }
@@ -96,19 +121,27 @@ export async function tryRequests({ target, requests, token }: Attempt): Promise
   const keys = [...keysIn('/etc/booth/booth.key'), ...keysIn(`${state}/booth/site-key`)];
   const tokens: string[] = [
     ...(token === undefined ? [] : [token]),
-    ...fileOr(`${state}/known-hosts.json`, (bytes) => JSON.parse(String(bytes)).hosts[target].token),
+    ...fileOr(
+      `${state}/known-hosts.json`,
+      (bytes) => JSON.parse(String(bytes)).hosts[target].token,
+    ),
   ];
   for (const key of keys) {
     const report = await onRingPort(target, key, { command: 'report' });
-    if (report) tokens.push(credentialText(keyCredential(key, JSON.parse(report.text).access.challenge)));
+    if (report)
+      tokens.push(credentialText(keyCredential(key, JSON.parse(report.text).access.challenge)));
   }
-  const isAtTarget = Object.values(networkInterfaces()).some((all) => all.some(({ address }) => address === target));
+  const isAtTarget = Object.values(networkInterfaces()).some((all) =>
+    all.some(({ address }) => address === target),
+  );
   const https = { host: target, port: 19_929 };
   const ways = (name: string) =>
     /^[A-Z]/.test(name)
       ? [
           ...(tokens.length > 0 ? tokens : [null]).map((one) => () => isServed(https, one, name)),
-          ...(isAtTarget ? [() => isServed({ socketPath: `${state}/booth/api.sock` }, null, name)] : []),
+          ...(isAtTarget
+            ? [() => isServed({ socketPath: `${state}/booth/api.sock` }, null, name)]
+            : []),
         ]
       : [...keys, null].map((key) => () => onRingPort(target, key, contentOf(name)));
   const allowed: string[] = [];

@@ -38,7 +38,10 @@ const optionTable = {
   },
   '--output': { value: 'FILE', help: 'write to FILE; if that fails, FILE is removed' },
   '--group': { value: 'GROUP', help: 'add the resource to GROUP' },
-  '--ticket': { value: 'TICKET', help: 'tie the resource to TICKET in the same change; for a token: let it operate only TICKET, and may be repeated' },
+  '--ticket': {
+    value: 'TICKET',
+    help: 'tie the resource to TICKET in the same change; for a token: let it operate only TICKET, and may be repeated',
+  },
   '--before': { value: 'RESOURCE', help: 'place it before RESOURCE in the group' },
   '--after': { value: 'RESOURCE', help: 'place it after RESOURCE in the group' },
   '--safe': { value: null, help: 'only if this affects no other resource' },

@@ -22,11 +22,19 @@ interface Operation {
 }
 
 /** Changes requested from this daemon; the list is lost when the daemon ends. */
-export function ringChanges(settings: ChangeSettings, log: Log, epochMs: () => number, copiesOf: (ticket: string) => CopiesDocument | null = () => null): Changes {
+export function ringChanges(
+  settings: ChangeSettings,
+  log: Log,
+  epochMs: () => number,
+  copiesOf: (ticket: string) => CopiesDocument | null = () => null,
+): Changes {
   const operations = new Map<string, Operation>();
   const start = (wanted: WantedChange, site: RingMember): Begun => {
     const id = randomBytes(9).toString('base64url');
-    let document = { ...newDocument(id, wanted, site, epochMs()), ...risksOf(wanted, site, copiesOf(wanted.ticket)) };
+    let document = {
+      ...newDocument(id, wanted, site, epochMs()),
+      ...risksOf(wanted, site, copiesOf(wanted.ticket)),
+    };
     const ended = requestChangeAt(settings, wanted, site, log).then(({ outcome, comment }) => {
       document = { ...document, state: 'ended', outcome, message: comment };
     });

@@ -9,6 +9,8 @@ export async function askRemovals(
   timeoutMs: number,
 ): Promise<readonly Removal[]> {
   const peer = await remotePeer(site, knownHosts);
-  const answer = peer.ok ? await requestRoute(peer.value, securityRoutes.security, { timeoutMs }) : peer;
+  const answer = peer.ok
+    ? await requestRoute(peer.value, securityRoutes.security, { timeoutMs })
+    : peer;
   return answer.ok ? answer.value.removed : [];
 }

@@ -1,5 +1,10 @@
 /** Identifies the caller of each request, and refuses requests that the caller may not send. */
-import type { FastifyReply, FastifyRequest, onRequestAsyncHookHandler, preHandlerHookHandler } from 'fastify';
+import type {
+  FastifyReply,
+  FastifyRequest,
+  onRequestAsyncHookHandler,
+  preHandlerHookHandler,
+} from 'fastify';
 import { TLSSocket } from 'node:tls';
 import { credentialIn, isOfPcs } from '../../api/pcsd.ts';
 import { beyondLimits, judge, type Caller, type Need } from '../../api/caller-rights.ts';
@@ -60,7 +65,12 @@ export const checkLimits =
     if (why === null) return done();
     const message = `refused a request of ${requesterOf(world, request).credential}: ${why}`;
     world.log.write({ level: 'warning', event: 'api-refused', message, fields: {} });
-    sendProblem(reply, 403, 'api-denied', `${why}; "geo token create" on ${world.server} makes another one`);
+    sendProblem(
+      reply,
+      403,
+      'api-denied',
+      `${why}; "geo token create" on ${world.server} makes another one`,
+    );
   };
 
 /** Browsers add the cookie of a session to whatever any page sends here, so a change must come from our own. */
@@ -89,7 +99,9 @@ function callerOf({ tokens }: HostWorld, request: FastifyRequest): Caller {
   if (isLocal(request)) return { kind: 'local' };
   const found = tokens.find(credentialIn(request));
   if (found?.id === NODE_ID) return { kind: 'local', isOtherNode: true };
-  return found === null ? { kind: 'stranger' } : { kind: 'token', ...found, rights: heldRights(found) };
+  return found === null
+    ? { kind: 'stranger' }
+    : { kind: 'token', ...found, rights: heldRights(found) };
 }
 
 /** Only who knows the secret gets to know what has become of an invitation. */

@@ -14,7 +14,9 @@ export const nameOf = (caller: Caller): string => (caller.kind === 'token' ? cal
 function credentialOf(caller: Caller): string {
   if (caller.kind === 'stranger') return 'no token';
   if (caller.kind === 'local')
-    return caller.isOtherNode === true ? 'root at another node of this site' : 'root at this member';
+    return caller.isOtherNode === true
+      ? 'root at another node of this site'
+      : 'root at this member';
   return caller.id === RING_KEY_ID ? "the ring's key" : `token ${caller.id} of ${caller.user}`;
 }
 

@@ -65,7 +65,11 @@ const ASK_AGAIN_MS = 10_000;
 
 export function openRemovals(options: RemovalsOptions): Removals {
   const { store, ring, epochMs } = options;
-  const kept = keptValue(statePath(options.stateDir, 'removed-members.json'), RemovalBook, emptyBook);
+  const kept = keptValue(
+    statePath(options.stateDir, 'removed-members.json'),
+    RemovalBook,
+    emptyBook,
+  );
   let seen: Membership | null = null;
   const book = (): RemovalBook => {
     const now = ring.membership();

@@ -129,7 +129,11 @@ async function tokensOf(
   });
   void removals.follow();
   const secret = (): string | null => sharing?.state()?.secret ?? null;
-  return { tokens: withOwnCredentials(removals.tokens, credentials, secret), removals, isUsable: opened.ok };
+  return {
+    tokens: withOwnCredentials(removals.tokens, credentials, secret),
+    removals,
+    isUsable: opened.ok,
+  };
 }
 
 async function ownIdentity({
@@ -160,7 +164,8 @@ async function shownCertificates(
   first: Identity,
   { stateDir, sharing, credentials }: HttpOptions,
 ): Promise<Certificates & { readonly ofSite: () => Identity }> {
-  if (credentials !== undefined) return { pem: first.pem, pemFor: (name) => pemNamed(name, first), ofSite: () => first };
+  if (credentials !== undefined)
+    return { pem: first.pem, pemFor: (name) => pemNamed(name, first), ofSite: () => first };
   let newest = first;
   const ofSite = (): Identity => {
     const pem = sharing?.state()?.certificate.pem ?? newest.pem;

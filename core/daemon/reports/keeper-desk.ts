@@ -35,7 +35,9 @@ export interface KeeperDesk {
   readonly check: () => void;
 }
 
-type DeskWorld = Pick<PeerReportsOptions, 'member' | 'clock' | 'defer' | 'changes'> & { readonly log: Log };
+type DeskWorld = Pick<PeerReportsOptions, 'member' | 'clock' | 'defer' | 'changes'> & {
+  readonly log: Log;
+};
 
 /** What is kept for the keeper of one ticket. */
 interface Tray {
@@ -75,7 +77,12 @@ export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>)
     const untilMs = clock.now() + KEPT_MS;
     if (request.forcedMove !== undefined && request.forcedMove !== tray.forcedMove?.value)
       world.log.write(
-        accessEvent('force-asked', 'asked to run the service although this host differs', requesterOf(client), { ticket }),
+        accessEvent(
+          'force-asked',
+          'asked to run the service although this host differs',
+          requesterOf(client),
+          { ticket },
+        ),
       );
     noteMoves(tray, request, untilMs);
     if (order !== undefined) tray.order = { value: order, untilMs };
@@ -102,7 +109,8 @@ function admit(
   if (report === undefined && known === undefined) return true;
   const { address } = requesterOf(client);
   if (client.mayActForSite) {
-    if (client.key === 'ring' && !client.wantsEncrypted) slot.earlierKeeper = { address, at: clock.now() };
+    if (client.key === 'ring' && !client.wantsEncrypted)
+      slot.earlierKeeper = { address, at: clock.now() };
     return true;
   }
   const count = countRefusal(member.refusedClients, `${address} keeper`);

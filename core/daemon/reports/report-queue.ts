@@ -36,7 +36,8 @@ export function reportQueue(timing: Timers): ReportQueue {
     open: (maker, serveKeeper) => {
       [make, desk] = [maker, serveKeeper];
     },
-    serveKeeper: (request, client, done) => (desk === undefined ? done(null) : desk(request, client, done)),
+    serveKeeper: (request, client, done) =>
+      desk === undefined ? done(null) : desk(request, client, done),
     ask: (done, historyFrom) => {
       waiting.push((text) => done(text === null ? null : text(historyFrom)));
       serve();

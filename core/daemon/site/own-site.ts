@@ -7,13 +7,16 @@ import type { DaemonSettings } from '../settings.ts';
 import { createSiteKey } from './own-key.ts';
 import type { Sharing } from './share-with-nodes.ts';
 
-
 const notShared = warning(
   'site-key-missing',
   'the cluster has not stored the key of this site; see the log of the daemon, and run the command again',
 );
 
-export const ownSite = (settings: DaemonSettings, member: Member, sharing: Sharing | null): OwnSite => ({
+export const ownSite = (
+  settings: DaemonSettings,
+  member: Member,
+  sharing: Sharing | null,
+): OwnSite => ({
   isPacemaker: sharing !== null,
   createKey: async () => {
     if (sharing === null) return createSiteKey(settings.stateDir);

@@ -69,7 +69,10 @@ async function change(
     case 'copy-to-nodes':
       return copyToNodes(context, signal);
     case 'secure-data':
-      return (await secureDataHere(context, context.kinds, task, signal)) ?? secureDataAtNodes(context, task, hasDaemon, signal);
+      return (
+        (await secureDataHere(context, context.kinds, task, signal)) ??
+        secureDataAtNodes(context, task, hasDaemon, signal)
+      );
     case 'witness':
       return problemsOf(await installWitness(here.configPath, task.address, task.settings));
     case 'database':

@@ -64,6 +64,10 @@ export async function markCopy(
 ): Promise<readonly Problem[]> {
   const ring = await context.here().ring();
   if (!ring.ok) return ring.error;
-  const stored = await markCopyAt(context, { ring: ring.value, ticket, at: holder }, { site, isBehind });
+  const stored = await markCopyAt(
+    context,
+    { ring: ring.value, ticket, at: holder },
+    { site, isBehind },
+  );
   return stored.ok ? [] : [stored.error];
 }

@@ -141,7 +141,9 @@ const voteStep = (host: string, after: RingConfig): Step<MemberAction> => ({
 function renewalSteps(all: readonly string[]): readonly Step<MemberAction>[] {
   const removed = all.filter((one) => !isWitnessAddress(one));
   const what = `renew the secrets that ${removed.join(', ')} knew`;
-  return removed.length === 0 ? [] : [{ what, member: null, action: { kind: 'renew-secrets', removed } }];
+  return removed.length === 0
+    ? []
+    : [{ what, member: null, action: { kind: 'renew-secrets', removed } }];
 }
 
 function changeSteps(

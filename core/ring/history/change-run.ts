@@ -62,7 +62,17 @@ export function changeEvent(run: ChangeRun): LogEvent {
     level: state === 'begun' || state === 'done' ? 'info' : 'warning',
     event: 'change',
     message: `${runText(run)} ${verb}${changes.length === 0 ? '' : lead}${changes.join('; ')}`,
-    fields: { operation, state, user, host, credential, ...(address && { address }), ...input, changes, tickets },
+    fields: {
+      operation,
+      state,
+      user,
+      host,
+      credential,
+      ...(address && { address }),
+      ...input,
+      changes,
+      tickets,
+    },
   };
 }
 

@@ -250,7 +250,10 @@ function detailsIn({
   change: run,
   access: facts,
   address,
-}: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'downMs' | 'successor' | 'change' | 'access' | 'address'> {
+}: Readonly<Record<string, unknown>>): Pick<
+  HistoryRecord,
+  'downMs' | 'successor' | 'change' | 'access' | 'address'
+> {
   const [change, access] = [changeRunIn(run), accessFactsIn(facts)];
   return {
     ...(typeof downMs === 'number' ? { downMs } : {}),

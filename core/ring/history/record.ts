@@ -127,7 +127,10 @@ export type WrittenRecord<T extends HistoryDraft> = Omit<T, 'event'> & {
 };
 
 export function writtenRecord<T extends HistoryDraft>(record: T): WrittenRecord<T> {
-  const about = record.event === 'change' || record.event === 'access' ? 'reloaded' : laterEventOf(record.event);
+  const about =
+    record.event === 'change' || record.event === 'access'
+      ? 'reloaded'
+      : laterEventOf(record.event);
   const event = ticketEvents.find((one) => one === record.event) ?? 'gap';
   return { ...record, event, ...(about === null ? {} : { about }) };
 }

@@ -12,7 +12,6 @@ export interface ClientCall {
   readonly client: Client;
 }
 
-
 /** At most so many grants and revokes wait for their outcome; more are refused. */
 const PENDING_REQUESTS_MAX = 1024;
 

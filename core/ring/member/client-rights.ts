@@ -13,7 +13,9 @@ export function isAllowed(call: ClientCall, request: ClientRequest): boolean {
   if (request.command === 'report-replica') return false;
   if (request.command !== 'change-copy') return true;
   const { wanted } = request;
-  return isFromThisHost(call) || (wanted.kind === 'behind' && runsEarlierRelease(call, wanted.site));
+  return (
+    isFromThisHost(call) || (wanted.kind === 'behind' && runsEarlierRelease(call, wanted.site))
+  );
 }
 
 /** Another host cannot complete a connection from one of these addresses. */

@@ -162,7 +162,11 @@ export interface OwnReport {
    */
   ask(done: (text: string | null) => void, historyFrom: number | null): void;
   /** Answers the JSON of a `KeeperRequest` with that of a `KeeperView`; null: it cannot be served, or it `needsSiteKey`. */
-  serveKeeper(request: string, client: Client, done: (text: string | null, needsSiteKey?: boolean) => void): void;
+  serveKeeper(
+    request: string,
+    client: Client,
+    done: (text: string | null, needsSiteKey?: boolean) => void,
+  ): void;
 }
 
 export interface Log {

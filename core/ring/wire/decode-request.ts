@@ -119,7 +119,11 @@ function authenticate(counted: Uint8Array, key: AuthKey): Result<string, Refusal
     : verify(counted, key, trailerOffset);
 }
 
-function readRequest(payload: Uint8Array, header: Header, key: AuthKey | null): Result<ClientRequest, RequestRefusal> {
+function readRequest(
+  payload: Uint8Array,
+  header: Header,
+  key: AuthKey | null,
+): Result<ClientRequest, RequestRefusal> {
   const { from } = header;
   const command = clientCommands.nameOf(header.command);
   switch (command) {

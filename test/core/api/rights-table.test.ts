@@ -28,8 +28,8 @@ test("the table has each request of the ring's port, and each part of a keeper's
     between('message.ts', 'export type ClientRequest =', '\n\n'),
     between('extended-requests.ts', 'export type RequestContent =', 'const NAMES'),
   ].join();
-  const commands = [...types.matchAll(/command: ((?:'[\w-]+'(?: \| )?)+)/g)].flatMap(([, names = '']) =>
-    names.split('|').map((name) => name.replaceAll(/[' ]/g, '')),
+  const commands = [...types.matchAll(/command: ((?:'[\w-]+'(?: \| )?)+)/g)].flatMap(
+    ([, names = '']) => names.split('|').map((name) => name.replaceAll(/[' ]/g, '')),
   );
   const parts = Object.keys(KeeperRequest.properties).map((part) => `keeper ${part}`);
   const expected = [...new Set(commands), ...parts].filter((one) => one !== 'keeper ticket');

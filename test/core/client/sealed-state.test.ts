@@ -18,13 +18,19 @@ const secured = { ...emptySiteState, secret: 'new', siteKey: 'the key of the sit
 
 test("the ring's key does not open a secured site, but still opens one whose nodes may be older", () => {
   expect(openSiteState(sealSiteState(secured, atNode), elsewhere)).toBeNull();
-  expect(openSiteState(sealSiteState(secured, atNode), atNode)).toEqual({ state: secured, isOutdated: false });
+  expect(openSiteState(sealSiteState(secured, atNode), atNode)).toEqual({
+    state: secured,
+    isOutdated: false,
+  });
   expect(openSiteState(sealSiteState(earlier, atNode), elsewhere)?.state).toEqual(earlier);
   expect(openSiteState(sealSiteState(earlier, atNode), atNode)?.isOutdated).toBe(false);
 });
 
 test('the state is sealed again once corosync has a key', () => {
-  expect(openSiteState(sealSiteState(secured, elsewhere), atNode)).toEqual({ state: secured, isOutdated: true });
+  expect(openSiteState(sealSiteState(secured, elsewhere), atNode)).toEqual({
+    state: secured,
+    isOutdated: true,
+  });
 });
 
 test('an old copy of the CIB brings back neither the old secret nor a site without a key', () => {
@@ -43,6 +49,9 @@ test.each([
   const folder = mkdtempSync(join(tmpdir(), 'geobooth-corosync-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'key'), 'in the file');
-  writeFileSync(join(folder, 'conf'), `totem {\n  ${lines.replace('FILE', join(folder, 'key'))}\n}\n`);
+  writeFileSync(
+    join(folder, 'conf'),
+    `totem {\n  ${lines.replace('FILE', join(folder, 'key'))}\n}\n`,
+  );
   expect(corosyncKey(join(folder, 'conf'))?.toString()).toBe(expected);
 });

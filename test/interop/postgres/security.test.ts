@@ -22,15 +22,24 @@ import {
 } from './database-hosts.ts';
 import { startLoad } from './under-load.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'ocf-agents'] as const;
+const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'geobooth-build',
+  'postgresql',
+  'ocf-agents',
+] as const;
 const [one, two] = sites;
 const TIMES = 'expire=20 renewal-freq=5 timeout=1 retries=3';
 const HOME = '/usr/lib/geobooth-under-test';
 
-const inSync = (hosts: DatabaseHosts, at: Name = one) => untilStatus(hosts, at, /\(ready, in sync\)/);
+const inSync = (hosts: DatabaseHosts, at: Name = one) =>
+  untilStatus(hosts, at, /\(ready, in sync\)/);
 const passwordAt = (hosts: DatabaseHosts, site: Name) =>
   hosts.say(site, 'cut -d: -f5 /var/lib/postgresql/*/main.geobooth/pgpass | head -n 1');
-const keyAt = (hosts: DatabaseHosts, host: Name) => hosts.say(host, 'base64 -w0 /etc/booth/booth.key');
+const keyAt = (hosts: DatabaseHosts, host: Name) =>
+  hosts.say(host, 'base64 -w0 /etc/booth/booth.key');
 
 /** The findings of `geo doctor` that name `geo booth secure` or `geo booth member restrict`. */
 async function openings(hosts: DatabaseHosts, host: Name): Promise<string[]> {
@@ -52,7 +61,11 @@ describeWith(needs, 'a ring with a database', () => {
   test('sends no password, row or resource parameter in clear text', async () => {
     const hosts = await makeDatabaseHosts();
     onTestFinished(() => hosts.dispose());
-    const capture = spawn('nsenter', [`--net=/proc/${hosts.router.pid}/ns/net`, 'perl', 'test/lab/capture.pl']);
+    const capture = spawn('nsenter', [
+      `--net=/proc/${hosts.router.pid}/ns/net`,
+      'perl',
+      'test/lab/capture.pl',
+    ]);
     onTestFinished(() => void capture.kill());
     const frames: Buffer[] = [];
     capture.stdout.on('data', (chunk) => frames.push(chunk));
@@ -79,22 +92,41 @@ describeWith(needs, 'a ring with a database', () => {
     await hosts.say('arbitrator-node', 'geo status');
     const [password, key] = [await passwordAt(hosts, one), await keyAt(hosts, one)];
     await hosts.cutPower(two);
-    await waitUntil('the failover', () => insert(one, 'after the failover').then(() => true), PATIENCE);
+    await waitUntil(
+      'the failover',
+      () => insert(one, 'after the failover').then(() => true),
+      PATIENCE,
+    );
     await hosts.restorePower(two);
     await inSync(hosts);
     // The operator's own client does not use TLS, which shows that the capture would find a row.
-    await hosts.say('client', `psql -X "host=${addresses[one]} user=app dbname=postgres sslmode=disable" -c "select 'plain-row'"`);
+    await hosts.say(
+      'client',
+      `psql -X "host=${addresses[one]} user=app dbname=postgres sslmode=disable" -c "select 'plain-row'"`,
+    );
     capture.stdin.end();
     await once(capture, 'close');
 
     const captured = Buffer.concat(frames);
-    const texts = { plain: 'plain-row', password, key, row: 'secret-row', parameter: 'secret-parameter' };
-    const more = { resource: 'secret-resource', setting: 'secret-setting', path: '/var/lib/postgresql' };
-    const found = Object.entries({ ...texts, ...more, rawKey: Buffer.from(key, 'base64') }).filter(([, text]) =>
-      captured.includes(text),
+    const texts = {
+      plain: 'plain-row',
+      password,
+      key,
+      row: 'secret-row',
+      parameter: 'secret-parameter',
+    };
+    const more = {
+      resource: 'secret-resource',
+      setting: 'secret-setting',
+      path: '/var/lib/postgresql',
+    };
+    const found = Object.entries({ ...texts, ...more, rawKey: Buffer.from(key, 'base64') }).filter(
+      ([, text]) => captured.includes(text),
     );
     expect(found.map(([name]) => name)).toEqual(['plain']);
-    expect(await hosts.sql(two, "select count(*) from commits where id like 'secret-row%'")).toBe('4');
+    expect(await hosts.sql(two, "select count(*) from commits where id like 'secret-row%'")).toBe(
+      '4',
+    );
   });
 
   test('of 0.6.0 is upgraded and secured while a client writes, and loses no connection', async () => {
@@ -110,20 +142,39 @@ describeWith(needs, 'a ring with a database', () => {
     await installDebianClusters(hosts);
     // 0.6.0 replaces an arbitrator, which leaves that host its tokens.
     const members = `sites ${addresses[one]} ${addresses[two]} arbitrators ${addresses[former]}`;
-    await hosts.say(one, `geo booth setup ${members} tickets db expire=40 renewal-freq=5 timeout=1 retries=3`);
+    await hosts.say(
+      one,
+      `geo booth setup ${members} tickets db expire=40 renewal-freq=5 timeout=1 retries=3`,
+    );
     for (const host of [two, former])
-      await hosts.say(host, 'geo booth join', (await hosts.say(one, `geo booth invite ${addresses[host]} 2>/dev/null`)).split(' ').at(-1));
-    const replacing = hosts.say(one, `geo booth member replace ${addresses[former]} ${addresses['arbitrator-node']} >/run/replace 2>&1`);
+      await hosts.say(
+        host,
+        'geo booth join',
+        (await hosts.say(one, `geo booth invite ${addresses[host]} 2>/dev/null`)).split(' ').at(-1),
+      );
+    const replacing = hosts.say(
+      one,
+      `geo booth member replace ${addresses[former]} ${addresses['arbitrator-node']} >/run/replace 2>&1`,
+    );
     const printed = () => hosts.say(one, "grep -o 'geobooth1\\.[^ ]*' /run/replace");
-    await hosts.say('arbitrator-node', 'geo booth join', await waitUntil('the invitation', printed, PATIENCE));
+    await hosts.say(
+      'arbitrator-node',
+      'geo booth join',
+      await waitUntil('the invitation', printed, PATIENCE),
+    );
     await replacing;
     await hosts.say(former, 'geo booth stop');
     await hosts.say(one, 'geo postgres primary db');
     await hosts.say(two, 'geo postgres standby db --replace-data');
     await inSync(hosts);
     const token = await hosts.say(one, 'geo token create --right read 2>/dev/null');
-    const starts = () => Promise.all(sites.map((site) => hosts.sql(site, 'select pg_postmaster_start_time()')));
-    const before = { starts: await starts(), key: await keyAt(hosts, one), password: await passwordAt(hosts, one) };
+    const starts = () =>
+      Promise.all(sites.map((site) => hosts.sql(site, 'select pg_postmaster_start_time()')));
+    const before = {
+      starts: await starts(),
+      key: await keyAt(hosts, one),
+      password: await passwordAt(hosts, one),
+    };
     const load = await startLoad(hosts);
     onTestFinished(() => void load.stop().catch(() => undefined));
 
@@ -133,7 +184,11 @@ describeWith(needs, 'a ring with a database', () => {
         if (host !== 'arbitrator-node')
           await waitUntil(
             'the new keeper',
-            () => hosts.say(host, 'cd /run/resource-agents && [ -s geobooth-postgres-*.supervisor ] && grep -E "primary|standby" geobooth-postgres-*.state'),
+            () =>
+              hosts.say(
+                host,
+                'cd /run/resource-agents && [ -s geobooth-postgres-*.supervisor ] && grep -E "primary|standby" geobooth-postgres-*.state',
+              ),
             PATIENCE,
           );
         await hosts.say(host, 'geo booth restart');
@@ -141,7 +196,9 @@ describeWith(needs, 'a ring with a database', () => {
       }
       expect(await statusWithToken(hosts, former, one)).toBe('200');
       expect((await openings(hosts, one)).join('\n')).toMatch(
-        new RegExp(`(?=[^]*${addresses[former]} is not a member)(?=[^]*speak as a keeper)(?=[^]*replication-)(?=[^]*rights:)`),
+        new RegExp(
+          `(?=[^]*${addresses[former]} is not a member)(?=[^]*speak as a keeper)(?=[^]*replication-)(?=[^]*rights:)`,
+        ),
       );
       await hosts.say(one, 'geo booth secure --dry-run');
       expect(await keyAt(hosts, one)).toBe(before.key);
@@ -155,8 +212,13 @@ describeWith(needs, 'a ring with a database', () => {
     for (const site of sites) expect(await statusWithToken(hosts, former, site)).toBe('401');
     expect(await keyAt(hosts, 'arbitrator-node')).not.toBe(before.key);
     expect(await passwordAt(hosts, two)).not.toBe(before.password);
-    expect(await hosts.sql(one, 'select ssl from pg_stat_ssl join pg_stat_replication using (pid)')).toBe('t');
-    await hosts.say('client', `curl -fsk -H "Authorization: Bearer ${token}" https://${addresses[one]}:19929/ring`);
+    expect(
+      await hosts.sql(one, 'select ssl from pg_stat_ssl join pg_stat_replication using (pid)'),
+    ).toBe('t');
+    await hosts.say(
+      'client',
+      `curl -fsk -H "Authorization: Bearer ${token}" https://${addresses[one]}:19929/ring`,
+    );
 
     await inSync(hosts);
     expect(await load.watch(() => hosts.cutPower(one))).toMatchObject({ lost: 0, primary: two });
@@ -168,12 +230,20 @@ describeWith(needs, 'a ring with a database', () => {
     onTestFinished(() => hosts.dispose());
     await installDebianClusters(hosts, [one, two, third]);
     await setUpRingOfSites(hosts, [one, two, third], TIMES);
-    const adding = hosts.say(one, `geo booth member add arbitrator ${addresses[arbitrator]} --vote-only --force >/run/add 2>&1`);
+    const adding = hosts.say(
+      one,
+      `geo booth member add arbitrator ${addresses[arbitrator]} --vote-only --force >/run/add 2>&1`,
+    );
     const printed = () => hosts.say(one, "grep -o 'geobooth1\\.[^ ]*' /run/add");
-    await hosts.say(arbitrator, 'geo booth join', await waitUntil('the invitation', printed, PATIENCE));
+    await hosts.say(
+      arbitrator,
+      'geo booth join',
+      await waitUntil('the invitation', printed, PATIENCE),
+    );
     await adding;
     await hosts.say(one, 'geo postgres primary db');
-    for (const site of [two, third]) await hosts.say(site, 'geo postgres standby db --replace-data');
+    for (const site of [two, third])
+      await hosts.say(site, 'geo postgres standby db --replace-data');
     await hosts.startWriter();
     await hosts.nextCommit(one);
     const before = { key: await keyAt(hosts, third), password: await passwordAt(hosts, third) };
@@ -186,8 +256,11 @@ describeWith(needs, 'a ring with a database', () => {
     expect(await passwordAt(hosts, one)).not.toBe(before.password);
     await hosts.restorePower(two);
     // The first answer of the returned site counts.
-    expect(await waitUntil('an answer', () => statusWithToken(hosts, third, two), PATIENCE)).toBe('401');
-    for (const member of [one, arbitrator]) expect(await statusWithToken(hosts, third, member)).toBe('401');
+    expect(await waitUntil('an answer', () => statusWithToken(hosts, third, two), PATIENCE)).toBe(
+      '401',
+    );
+    for (const member of [one, arbitrator])
+      expect(await statusWithToken(hosts, third, member)).toBe('401');
 
     await hosts.say(one, 'geo booth secure');
     await inSync(hosts);

@@ -113,7 +113,10 @@ async function ownHistory(
     return err([problem('history-missing', message)]);
   }
   const last = whole.value.records.at(-1)?.number ?? 0;
-  const waiting = waitingDrafts(stateDir).map((one, index) => ({ ...one, number: last + index + 1 }));
+  const waiting = waitingDrafts(stateDir).map((one, index) => ({
+    ...one,
+    number: last + index + 1,
+  }));
   const records = chooseRecords([...whole.value.records, ...waiting], choice);
   return ok({ ...whole.value, records });
 }

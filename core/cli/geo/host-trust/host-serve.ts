@@ -85,11 +85,14 @@ function opener(here: Here, log: Log): () => Promise<Listening> {
         : null;
     const otherNames = sharing === null ? [] : await siteAddresses(path);
     const recording = keepingAccessEvents(log, stateDir, Date.now);
-    const served = await serveHttp({ ...options, log: recording, place, sharing, otherNames }, (own) => ({
-      ...own,
-      config: configFiles({ path, name }, null, () => null),
-      geoOptions: ['--config', resolvePath(path)],
-    }));
+    const served = await serveHttp(
+      { ...options, log: recording, place, sharing, otherNames },
+      (own) => ({
+        ...own,
+        config: configFiles({ path, name }, null, () => null),
+        geoOptions: ['--config', resolvePath(path)],
+      }),
+    );
     return { close: async () => void (await Promise.all([served.close(), sharing?.close()])) };
   };
 }

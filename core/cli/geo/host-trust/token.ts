@@ -1,5 +1,12 @@
 /** Runs `geo token create|list|delete`, which manage access to this host's daemon over HTTPS. */
-import { faultOfLimits, rightNamed, rightsText, type OperateLimits, rights, type Right } from '../../../api/caller-rights.ts';
+import {
+  faultOfLimits,
+  rightNamed,
+  rightsText,
+  type OperateLimits,
+  rights,
+  type Right,
+} from '../../../api/caller-rights.ts';
 import { TokenMade, LIMITED_TICKETS_MAX, TokenListDocument } from '../../../api/token-documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { localTimeText } from '../../../host/local-time.ts';
@@ -95,7 +102,10 @@ function readRights(words: readonly string[]): Result<Right[], Problem> {
 }
 
 /** null: there are none. */
-async function limitsIn(call: Call, held: readonly Right[]): Promise<Result<OperateLimits | null, Problem>> {
+async function limitsIn(
+  call: Call,
+  held: readonly Right[],
+): Promise<Result<OperateLimits | null, Problem>> {
   const tickets = [...new Set(valuesOf(call, '--ticket').flatMap((word) => word.split(',')))];
   const mayForce = !call.flags.has('--no-force');
   if (mayForce && tickets.length === 0) return ok(null);

@@ -44,7 +44,8 @@ export function addConfigRoutes(app: RoutedApp, world: HostWorld): void {
         sendProblem(reply, 503, key.error.code, key.error.message);
         return reply;
       }
-      if (key.value !== null) recordAccess(world, request, 'key-sent', { text: "sent the ring's key" });
+      if (key.value !== null)
+        recordAccess(world, request, 'key-sent', { text: "sent the ring's key" });
       const { name = null, bytes } = key.value ?? {};
       return { name, data: bytes === undefined ? null : Buffer.from(bytes).toString('base64') };
     },

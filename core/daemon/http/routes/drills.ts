@@ -9,7 +9,11 @@ export function addDrillRoutes(app: RoutedApp, { drills }: ApiWorld): void {
   app.route({
     ...optionsOf(routes.drill),
     handler: async (request, reply) => {
-      const wanted = { ...request.body, ticket: request.params.ticket, user: nameOf(request.caller) };
+      const wanted = {
+        ...request.body,
+        ticket: request.params.ticket,
+        user: nameOf(request.caller),
+      };
       return sendBegun(await drills.begin(wanted), 0, request, reply);
     },
   });

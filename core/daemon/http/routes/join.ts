@@ -14,7 +14,13 @@ import {
   membersIn,
   withdrawnIn,
 } from '../../../api/token.ts';
-import { rights, rightsText, type Caller, type Right, voterRights } from '../../../api/caller-rights.ts';
+import {
+  rights,
+  rightsText,
+  type Caller,
+  type Right,
+  voterRights,
+} from '../../../api/caller-rights.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { requestRoute } from '../../../client/route-request.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
@@ -92,7 +98,10 @@ export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
       const { id, member } = invitationOf(request.caller);
       const used = await tokens.useUp(id);
       if (!used.ok) return refuse(reply, used.error);
-      recordAccess(world, request, 'member-joined', { text: `${member} has joined the ring`, member });
+      recordAccess(world, request, 'member-joined', {
+        text: `${member} has joined the ring`,
+        member,
+      });
       return reply.send({ member });
     },
   });

@@ -14,7 +14,13 @@ export function addMoveRoutes(app: RoutedApp, world: ApiWorld): void {
     ...optionsOf(routes.move),
     handler: async (request, reply) => {
       const { params, body } = request;
-      if (body.isForced === true) recordForce(world, request, params.ticket, `force a move to ${body.site ?? 'another site'}`);
+      if (body.isForced === true)
+        recordForce(
+          world,
+          request,
+          params.ticket,
+          `force a move to ${body.site ?? 'another site'}`,
+        );
       const wanted = { ...body, ticket: params.ticket, user: nameOf(request.caller) };
       return sendBegun(await moves.begin(wanted), body.waitMs, request, reply);
     },

@@ -145,7 +145,8 @@ async function getConfig(asked: Asked, reply: FastifyReply): Promise<FastifyRepl
   const key = mayHaveKey ? await readRingKey(path, file.value) : null;
   if (key?.ok === false) return say(reply, 400, key.error.message);
   const sent = key?.value ?? null;
-  if (sent !== null) recordAccess(world, request, 'key-sent', { text: "sent the ring's key to pcs" });
+  if (sent !== null)
+    recordAccess(world, request, 'key-sent', { text: "sent the ring's key to pcs" });
   const answer: PcsdConfig = {
     config: { name: basename(path), data: text.value },
     authfile: {
@@ -208,10 +209,7 @@ const onlyOurs = (path: string): string =>
   `this host serves only the configuration ${basename(path)}`;
 
 /** null: the files are on disk; else the reason why nothing has changed. */
-async function replace(
-  { world, request }: Asked,
-  files: RingFiles,
-): Promise<string | null> {
+async function replace({ world, request }: Asked, files: RingFiles): Promise<string | null> {
   const replaced = await replaceRing(world.config.path, files);
   if (!replaced.ok) return replaced.error.map(lineOf).join('\n');
   const { isChanged } = replaced.value;

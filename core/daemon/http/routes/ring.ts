@@ -75,7 +75,6 @@ export function addRingRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: numbe
 
 const HISTORY_LIMIT = 100;
 
-
 const DAY_MS = 86_400_000;
 
 /** Reads the history from the member's disk, and adds the runs of commands to it. */

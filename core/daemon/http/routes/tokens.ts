@@ -44,7 +44,10 @@ export function addTokenRoutes(app: RoutedApp, world: HostWorld): void {
       ...(caller.kind === 'token' && caller.isVoteOnly === true ? { isVoteOnly: true } : {}),
     }),
   });
-  app.route({ ...optionsOf(routes.tokens), handler: () => world.removals.askSites(null).then(list) });
+  app.route({
+    ...optionsOf(routes.tokens),
+    handler: () => world.removals.askSites(null).then(list),
+  });
   addChanges(app, world, list);
 }
 
@@ -83,7 +86,10 @@ function addChanges(app: RoutedApp, world: HostWorld, list: () => TokenListDocum
   app.route({
     ...optionsOf(routes.deleteToken),
     handler: async (request, reply) => {
-      const { params: { id }, query } = request;
+      const {
+        params: { id },
+        query,
+      } = request;
       const token = present(world).find((one) => one.id === id);
       const isRemembered = token?.purpose === 'member' && query.keepsTrust === undefined;
       const removed = token && (await (isRemembered ? tokens.withdraw(id) : tokens.remove(id)));

@@ -22,7 +22,9 @@ export function addWitnessRoute(app: RoutedApp, world: HostWorld): void {
         isWitnessAddress(name),
       );
       if (shared.length > 0)
-        recordAccess(world, request, 'witness-sent', { text: 'sent the credentials of the witness' });
+        recordAccess(world, request, 'witness-sent', {
+          text: 'sent the credentials of the witness',
+        });
       return { witnesses: shared.map(([address, settings]) => ({ address, settings })) };
     },
   });

@@ -139,7 +139,9 @@ async function fetchFrom({ own, say }: SecretControl, sites: readonly string[]):
       const keyring = withFetched(own.keyring ?? offered, offered);
       if (keyring === own.keyring) throw new PostgresFailure('it offers no newer one');
       keepKeyring(own, keyring);
-      say(`a new replication password was fetched from ${site}`);
+      say(
+        `a new replication password (serial ${String(newestIn(keyring).serial)}) was fetched from ${site}`,
+      );
       return true;
     } catch (thrown) {
       reasons.push(`${site}: ${reasonOf(thrown)}`);
@@ -219,6 +221,8 @@ export function beginRotation({ own, server, say }: SecretControl): ActionResult
     return { failure: `the record of the server in ${own.stateDir} is missing or damaged` };
   const secret = newSecret(nextSerial(own.keyring, server.roleSerial, Date.now()));
   keepKeyring(own, withSecret(own.keyring, secret));
-  say('a new replication password was made, and waits until the other sites have fetched it');
+  say(
+    `a new replication password (serial ${String(secret.serial)}) was made, and waits until the other sites have fetched it`,
+  );
   return { serial: secret.serial };
 }

@@ -342,7 +342,8 @@ function stopSteps(
     },
     {
       what: 'record that this site is behind until it has caught up',
-      run: async () => void must(await markCopyAt(context, primary, { site: self, isBehind: true })),
+      run: async () =>
+        void must(await markCopyAt(context, primary, { site: self, isBehind: true })),
     },
   ];
 }

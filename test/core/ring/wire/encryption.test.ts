@@ -19,12 +19,15 @@ test.each([
   [true, key, false],
   [false, key, true],
   [true, null, true],
-])('a report with isEncrypted %s and the key %# reads the same', (isEncrypted, signing, isPlain) => {
-  const answer = { form: 'text', command: 'report', text } as const;
-  const bytes = encodeAnswer({ ...answer, isEncrypted }, { from: 1, sentAt, key: signing });
-  expect(Buffer.from(bytes).includes('geheim')).toBe(isPlain);
-  expect(decodeAnswer(bytes, signing)).toMatchObject({ value: { answer } });
-});
+])(
+  'a report with isEncrypted %s and the key %# reads the same',
+  (isEncrypted, signing, isPlain) => {
+    const answer = { form: 'text', command: 'report', text } as const;
+    const bytes = encodeAnswer({ ...answer, isEncrypted }, { from: 1, sentAt, key: signing });
+    expect(Buffer.from(bytes).includes('geheim')).toBe(isPlain);
+    expect(decodeAnswer(bytes, signing)).toMatchObject({ value: { answer } });
+  },
+);
 
 test("a keeper's request is encrypted on demand, and asks for an encrypted answer", () => {
   const request = { command: 'keeper', from: 1, text } as const;
@@ -43,9 +46,18 @@ test('another key, a changed byte and a short text are refused, and no nonce is 
   const sealed = encryptText(Buffer.from(text), key, sentAt);
   expect(decryptText(sealed, other)).toBeNull();
   for (let index = 0; index < sealed.length; index += 1) {
-    expect(decryptText(sealed.map((byte, at) => (at === index ? byte ^ 1 : byte)), key)).toBeNull();
+    expect(
+      decryptText(
+        sealed.map((byte, at) => (at === index ? byte ^ 1 : byte)),
+        key,
+      ),
+    ).toBeNull();
     expect(decryptText(sealed.subarray(0, index), key)).toBeNull();
   }
-  const nonces = [sealed, encryptText(Buffer.from(`${text} `), key, sentAt), encryptText(Buffer.from(text), key, { ...sentAt, usecs: 6 })];
+  const nonces = [
+    sealed,
+    encryptText(Buffer.from(`${text} `), key, sentAt),
+    encryptText(Buffer.from(text), key, { ...sentAt, usecs: 6 }),
+  ];
   expect(new Set(nonces.map((one) => String(one.subarray(0, 12)))).size).toBe(3);
 });
