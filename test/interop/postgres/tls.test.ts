@@ -284,7 +284,7 @@ for (const { name, more, etc, data, create, start } of layouts)
       await hosts.say(third, `geo postgres standby db ${place} --replace-data`);
       await hosts.restorePower(one);
       await untilSql(two, SENDERS, senders(addresses[one], addresses[third]));
-      await untilStatus(hosts, two, /next: cluster1-node1 \(ready, in sync\)/);
+      await untilStatus(hosts, two, /next: cluster1-node1 or cluster3-node1 \(ready, in sync\)/);
       await move(one);
       await untilSql(one, SENDERS, senders(addresses[two], addresses[third]));
       await hosts.say(one, `geo booth member remove ${addresses[third]}`);
