@@ -1,6 +1,6 @@
 /** Tries every row of the table in docs/security.md as every party, with real daemons, hosts and users. */
 import { chmodSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import {
   addresses,
@@ -76,7 +76,9 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
   const requests = table.rows.flatMap((row) => row.requests);
   for (const [party, { host, user = 'root', ...given }] of Object.entries(parties)) {
     const attempt = JSON.stringify({ target: addresses[one], requests, ...given });
-    const line = `cp ${process.execPath} /run/node 2>/dev/null; cd /; runuser -u ${user} -- /run/node ${program}`;
+    // Node may be in the home folder of root.
+    const mount = `mkdir -p /run/node && mount --bind ${dirname(process.execPath)} /run/node`;
+    const line = `${mount} && cd / && runuser -u ${user} -- /run/node/node ${program}`;
     const expected = table.rows.flatMap((row) => (row.allowed.includes(party) ? row.requests : []));
     expect.soft(JSON.parse(await hosts.say(host, line, attempt)), party).toEqual(expected);
   }
