@@ -12,7 +12,8 @@ export const tiers = {
   ci: {
     slow: {
       folder: 'test/slow',
-      workers: 2,
+      // A third of its time is spent waiting for real timers.
+      workers: 3,
       isolate: false,
       first: [
         'kept-plans',
