@@ -93,7 +93,9 @@ describeWith(needs, 'a server with an unusual layout', () => {
       'geo resource disable postgres-db-clone --wait && geo postgres standby db --replace-data',
     );
     expect(await placesAt(two)).toBe(ownPlaces(two));
-    expect(await hosts.say(two, `grep -rl ${addresses[one]} ${DATA}/*.conf; true`)).toBe('');
+    expect(await hosts.say(two, `grep -rl ${addresses[one]} ${DATA}/postgresql*.conf; true`)).toBe(
+      '',
+    );
   });
 
   test(

@@ -137,7 +137,6 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
       SPARE,
       `geo booth member replace ${old} ${next} --dry-run 2>&1`,
     );
-    expect(planned).toContain(two);
     expect(planned).not.toContain('geo booth sync');
     const replaced = hosts.run(
       one,

@@ -148,7 +148,7 @@ describeWith(needs, 'routine repairs', () => {
     async () => {
       for (const value of [
         'huge_pages=on huge_page_size=64kB',
-        'ssl=on',
+        'ssl_ca_file=/nowhere/ca.crt',
         'unix_socket_group=nogroup',
         'log_directory=/nowhere/log',
       ])
@@ -156,10 +156,13 @@ describeWith(needs, 'routine repairs', () => {
           'would not work',
         );
       await hosts.say(two, DISABLE);
-      await asPostgres(two, `echo 'ssl = on' >>${DATA}/postgresql.auto.conf`);
+      await asPostgres(
+        two,
+        `echo "ssl_ca_file = '/nowhere/ca.crt'" >>${DATA}/postgresql.auto.conf`,
+      );
       await hosts.say(two, ENABLE);
-      await untilStatus(hosts, two, /server certificate/);
-      await hosts.say(two, 'geo postgres config db ssl=DEFAULT');
+      await untilStatus(hosts, two, /root certificate/);
+      await hosts.say(two, 'geo postgres config db ssl_ca_file=DEFAULT');
       await inSync(one);
     },
   );
