@@ -211,10 +211,12 @@ function keepTail(stream: Readable | null, limit: number): () => Tail {
 
 /** Calls back when both streams have ended, or after `OUTPUT_GRACE_MS` if they stay open. */
 function onceClosed(child: ChildProcess, call: () => void): void {
-  const timer = setTimeout(() => {
+  const close = (): void => {
     child.stdout?.destroy();
     child.stderr?.destroy();
-  }, OUTPUT_GRACE_MS);
+  };
+  // After this process has stalled, timers fire before it has read what waits in the pipes. So it polls first.
+  const timer = setTimeout(() => setImmediate(() => setImmediate(close)), OUTPUT_GRACE_MS);
   child.once('close', () => {
     clearTimeout(timer);
     call();

@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { expect, onTestFinished, test } from 'vitest';
 import { runBounded } from '../../../core/host/bounded-program.ts';
+import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 test('a program that reports its progress is ended only once it has become silent', async () => {
   const script =
@@ -22,4 +24,21 @@ test('a program that ends in time has no timeout, even if this process has stall
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
   });
   expect(end).toMatchObject({ cause: null, code: 0 });
+});
+
+test('output that is still unread at the exit is kept, even if this process then stalls', async () => {
+  const folder = await makeTemporaryDirectory('late-output');
+  onTestFinished(folder.remove);
+  const cwd = folder.path;
+  const script = 'mkfifo go done; (read _ <go; echo late; echo >done) &';
+  const program = { file: '/bin/sh', args: ['-c', script], environment: process.env, cwd };
+  const end = await new Promise((resolve) => {
+    const { pid } = runBounded({ ...program, timeoutMs: 30_000, graceMs: 0 }, resolve);
+    const stallAfterExit = () => {
+      if (existsSync(`/proc/${pid}`)) return void setImmediate(stallAfterExit);
+      execFileSync('sh', ['-c', 'echo >go; read _ <done; sleep 0.1'], { cwd, timeout: 30_000 });
+    };
+    stallAfterExit();
+  });
+  expect(end).toMatchObject({ code: 0, stdout: 'late\n' });
 });
