@@ -224,7 +224,7 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
       for (const name of all) await on(name, install(upgrade));
       for (const name of [a2, b2] as const) await on(name, `${tool} booth restart`);
       await expectHome();
-      expect(await stops()).toBe(before);
+      expect(await stops(), await daemonLog()).toBe(before);
     },
     STORY_MS,
   );
@@ -263,12 +263,8 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
           '',
         ),
       );
-      expect(
-        await on(
-          passive,
-          'geo export /root/ring.yaml 2>/dev/null && geo diff /root/ring.yaml 2>&1',
-        ),
-      ).toBe('');
+      await on(passive, 'geo export /root/ring.yaml');
+      expect(await on(passive, 'geo diff /root/ring.yaml 2>&1')).toBe('');
       await on(
         passive,
         "sed -i 's/expire: 60/expire: 70/; s/timeout: 10s/timeout: 12s/' /root/ring.yaml && geo apply /root/ring.yaml",
