@@ -1,5 +1,5 @@
 /** The checks before a start, a rewind and a copy, against a server whose socket is in its data directory. */
-import { appendFileSync, chmodSync, statSync } from 'node:fs';
+import { appendFileSync, chmodSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checkRewind } from '../../../site/data/postgres/copy/check-rewind.ts';
@@ -29,12 +29,16 @@ describeWith(['linux', 'root', 'postgresql'], 'checks before a step', () => {
       config: join(pgdata, 'postgresql.conf'),
       owner: statSync(directory.path),
       port: 5432,
-      password: 'unused',
+      password: 'a-password',
     };
     await mustRun(server, 'initdb', ['-N', pgdata]);
     appendFileSync(server.config, `listen_addresses = ''\nunix_socket_directories = '${pgdata}'\n`);
+    writeFileSync(
+      join(pgdata, 'pg_hba.conf'),
+      'local all geobooth scram-sha-256\nlocal all all trust\n',
+    );
     await mustRun(server, 'pg_ctl', ['start', '-D', pgdata, '-l', `${pgdata}.log`]);
-    await sql(server, 'create role geobooth login superuser');
+    await sql(server, `create role geobooth login superuser password '${server.password}'`);
     await runAsOwner(server.owner, ['mkdir', `${pgdata}.geobooth`]);
   }, SLOW.timeout);
   afterAll(async () => {
