@@ -70,7 +70,11 @@ describeWith(
     test('is the same on every node, including those that never joined', SLOW, async () => {
       await ring.apply('a1');
       for (const node of nodes) {
-        expect(await ring.apply(node)).toMatchObject({ isChanged: false, findings: [] });
+        expect(await ring.apply(node), node).toMatchObject({
+          steps: [],
+          isChanged: false,
+          findings: [],
+        });
         await ring.expectExportMatches(node);
         expect(await ring.say(node, 'geo token list | grep 99.100 | grep -v invitation')).toMatch(
           /^\S+ \S+ read operate$/,

@@ -13,7 +13,7 @@ import { planApply } from '../../../operations/apply/plan-apply.ts';
 import type { ApplyRequest } from '../../../operations/apply/request.ts';
 import { surveyForFile } from '../../../operations/apply/survey-for-file.ts';
 import { contextOf } from '../../terminal/run-change.ts';
-import { readingRequestOf } from './request-of.ts';
+import { requestOf } from './request-of.ts';
 
 /** `geo apply` refuses these, but to `geo diff` they are differences. */
 const isRefusal = ({ code }: Problem): boolean =>
@@ -23,7 +23,7 @@ export async function diffRing(call: Call, terminal: Terminal): Promise<ExitCode
   const [path, surplus] = call.words;
   if (surplus !== undefined) return misusedBecause(call, terminal, 'name at most one file');
   // Interruptions are shown, and need no consent.
-  const request = { ...(await readingRequestOf(call, contextOf(call, terminal))), isForced: true };
+  const request = { ...(await requestOf(call, contextOf(call, terminal))), isForced: true };
   const plan = await (
     path === undefined ? betweenSites(request) : againstFile(path, request)
   ).catch((thrown: unknown) => failedPlan([problem('apply-failed', errnoText(thrown))]));

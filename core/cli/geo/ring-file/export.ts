@@ -11,7 +11,7 @@ import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { shownProblems, looksSecret } from './plan-text.ts';
 import { surveyWithoutFile } from '../../../operations/apply/survey-ring.ts';
 import { contextOf } from '../../terminal/run-change.ts';
-import { readingRequestOf } from './request-of.ts';
+import { requestOf } from './request-of.ts';
 
 export async function exportFile(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [path, surplus] = call.words;
@@ -20,7 +20,7 @@ export async function exportFile(call: Call, terminal: Terminal): Promise<ExitCo
     return tellErrors(terminal, [
       unlessForced(problem('file-already-exists', `${path} already exists`), false),
     ]);
-  const found = await surveyWithoutFile(await readingRequestOf(call, contextOf(call, terminal)));
+  const found = await surveyWithoutFile(await requestOf(call, contextOf(call, terminal)));
   tellErrors(terminal, shownProblems(found.ok ? found.value.problems : found.error, null));
   if (!found.ok) return exitCode.failure;
   const { content, omissions } = exportRing(found.value.survey, looksSecret);
