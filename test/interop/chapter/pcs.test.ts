@@ -81,7 +81,10 @@ describeWith(needs, 'pcs and geobooth', () => {
       await logInByFile('read,key');
       await done(theirs, `pcs booth pull ${ours}`);
       expect(await filesOf(theirs)).toBe(await filesOf(ours));
-      expect(hosts.logs(ours)).toContain(`sent the shared key to hacluster (${PCSD})`);
+      const { events } = JSON.parse(await done(ours, 'geo history --output-format json'));
+      expect(events.map(({ access }) => access)).toContainEqual(
+        expect.objectContaining({ action: 'key-sent', address: PCSD }),
+      );
 
       const node = `  node {\n    ring0_addr: ${ours}\n    name: ${ours}\n    nodeid: 1\n  }\n`;
       const corosync = `totem {\n  version: 2\n}\nnodelist {\n${node}}\n`;
