@@ -12,6 +12,8 @@ const needs = [
   ...(['linux', 'root', 'namespaces', 'geobooth-build'] as const),
   ...(['debian-booth', 'booth-agents', 'pcs', 'man'] as const),
 ] as const;
+/** The build downloads Node. */
+const BUILD_MS = 300_000;
 const copies = `for folder in /usr /etc /var; do
   mkdir -p /run/copy$folder && mount -t tmpfs tmpfs /run/copy$folder && cd /run/copy$folder && mkdir files work
   mount -t overlay overlay -o lowerdir=$folder,upperdir=files,workdir=work $folder
@@ -34,15 +36,13 @@ describeWith(needs, 'the package on a host with booth', () => {
     await runOrThrow(
       process.execPath,
       ['core/packaging/package/build.mjs', '--quick', 'deb', arch],
-      {
-        env,
-      },
+      { env, timeoutMs: BUILD_MS },
     );
     lab = await createLab({ hosts: [{ name: 'alpha', address: '192.0.2.1' }] });
     await say(copies);
     const name = readdirSync(env.GEOBOOTH_PACKAGES).find((each) => each.endsWith('.deb')) ?? '';
     await say(`dpkg --install ${join(env.GEOBOOTH_PACKAGES, name)}`);
-  });
+  }, 2 * BUILD_MS);
   afterAll(async () => {
     await lab.dispose();
     await folder.remove();
