@@ -82,7 +82,9 @@ function Ring({ caller, onEnd }: RingProps) {
   if (news === null) return <p class="loading">Querying the ring…</p>;
   const { ring } = news;
   const mayOperate = caller.rights.includes('operate');
-  const version = `${String(ring.lastEventId)} ${news.moves.map(({ state }) => state).join()}`;
+  // Who asked for a change is learned later, and without a new event.
+  const askers = ring.tickets.map(({ since }) => since?.by);
+  const version = [ring.lastEventId, ...news.moves.map(({ state }) => state), ...askers].join();
   const chosen = ring.tickets.find(({ ticket }) => ticket === wanted?.ticket);
   return (
     <RingContext ring={ring}>
@@ -91,7 +93,7 @@ function Ring({ caller, onEnd }: RingProps) {
         <Overview news={news} />
         <Tickets news={news} onChange={mayOperate ? setWanted : null} />
         <History version={version} />
-        <TimeLine version={version} />
+        <TimeLine version={version} nowEpochMs={ring.takenEpochMs} />
       </main>
       <footer>
         <span>
@@ -142,14 +144,18 @@ function Freshness({ news: { atMs, ring } }: { readonly news: News }) {
 }
 
 function Overview({ news: { ring } }: { readonly news: News }) {
-  const { text, tone } = headline(ring);
-  document.title = `${text} – ${ring.name ?? 'geobooth'}`;
+  const parts = headline(ring);
+  document.title = `${parts.map(({ text }) => text).join('; ')} – ${ring.name ?? 'geobooth'}`;
   const held = (address: string) => ring.tickets.filter(({ holder }) => holder === address).length;
   return (
     <section class="overview" aria-labelledby="overview">
       <div>
-        <h1 id="overview" class={tone} aria-live="polite">
-          {text}
+        <h1 id="overview" aria-live="polite">
+          {parts.map(({ text, tone }) => (
+            <span key={text} class={tone}>
+              {text}{' '}
+            </span>
+          ))}
         </h1>
         {ring.spare > 0 && <p>{toleranceText(ring.spare)}</p>}
         <RingProblems findings={ring.findings.filter(({ ticket }) => ticket === undefined)} />

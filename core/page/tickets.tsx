@@ -9,10 +9,12 @@ import { Databases } from './databases.tsx';
 import { Command, Findings } from './findings.tsx';
 import type { News } from './live.ts';
 import { groupBy } from './group-by.ts';
+import { rankOf } from './headline.ts';
+import { Resources } from './resources.tsx';
 import { MoveSteps } from './move-steps.tsx';
 import type { Wanted } from './plan.tsx';
 import { Place, useNamed } from './ring-map.tsx';
-import { isFailingOver, isMoving, leftText, timeText, toneOf, urgency, wordsOf } from './words.ts';
+import { isFailingOver, isMoving, leftText, timeText, toneOf, wordsOf } from './words.ts';
 
 type Ticket = Readiness['tickets'][number];
 
@@ -75,7 +77,7 @@ const isPast = ({ state, steps = [] }: OperationDocument, { since }: Ticket): bo
   state === 'ended' && (since?.epochMs ?? 0) > (steps.at(-1)?.endedEpochMs ?? 0);
 
 const worstFirst = (tickets: readonly Ticket[]): readonly Ticket[] =>
-  tickets.toSorted((one, other) => urgency(other.verdict) - urgency(one.verdict));
+  tickets.toSorted((one, other) => rankOf(other) - rankOf(one));
 
 interface RowProps extends TicketsProps {
   readonly ticket: Ticket;
@@ -111,6 +113,7 @@ function Row({ ticket, news, findings, general, move, onChange }: RowProps) {
         {isRenewed && <LeaseLeft ms={ticket.leaseLeftMs ?? null} atMs={news.atMs} />}
       </p>
       <p class="verdict">{verdict?.text ?? ticket.summary}</p>
+      <Resources ticket={name} resources={ticket.resources ?? []} />
       <Outlook ticket={ticket} />
       {ticket.databases !== undefined && <Databases ticket={name} rows={ticket.databases} />}
       <Past since={since ?? null} nowMs={news.ring.takenEpochMs} />

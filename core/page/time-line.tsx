@@ -3,21 +3,13 @@ import { useEffect, useState } from 'preact/hooks';
 import type { TimeLineDocument } from '../api/page-documents.ts';
 import { ask } from './ask.ts';
 import { useClock } from './clock.ts';
-import { askerText } from '../ring/history/record-text.ts';
 import { lineWithin, type Period, type TicketLine as Drawn } from '../ring/history/time-line.ts';
+import { LONGEST_MS, openingPeriodMs, periods, SHORTEST_MS } from './periods.ts';
 import { useNamed, useSign } from './ring-map.tsx';
 import { timeText } from './words.ts';
 import { spanText } from '../base/span.ts';
 
 const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const periods = [
-  ['5 min', 5 * MINUTE_MS],
-  ['hour', HOUR_MS],
-  ['day', 24 * HOUR_MS],
-  ['week', 168 * HOUR_MS],
-  ['month', 720 * HOUR_MS],
-] as const;
 
 /** A move leaves a ticket without a holder for less. */
 const MOMENT_MS = 2000;
@@ -25,31 +17,46 @@ const MOMENT_MS = 2000;
 type Line = TimeLineDocument['tickets'][number];
 type Span = Line['spans'][number];
 
-/** `version` changes when somebody else may hold a ticket. */
-export function TimeLine({ version }: { readonly version: string }) {
-  const [periodMs, setPeriodMs] = useState<number>(24 * HOUR_MS);
+interface TimeLineProps {
+  /** Changes when another site may hold a ticket. */
+  readonly version: string;
+  /** By the clock of the member. */
+  readonly nowEpochMs: number;
+}
+
+export function TimeLine({ version, nowEpochMs }: TimeLineProps) {
+  /** null: the period follows the events. */
+  const [chosenMs, setPeriodMs] = useState<number | null>(null);
   /** The change in the middle of the period; null: the period ends now. */
   const [aroundEpochMs, setAround] = useState<number | null>(null);
-  const { line, failure } = useTimeLine(periodMs, aroundEpochMs, version);
-  const changes = changesIn(line);
+  const { line, failure } = useTimeLine(version);
+  const all = changesIn(line);
+  const periodMs = chosenMs ?? openingPeriodMs(all, nowEpochMs);
+  // Changes within a minute count as one.
+  const changes = all.filter((epochMs, index) => epochMs - (all[index - 1] ?? 0) > MINUTE_MS);
   const earlier = changes.findLast((epochMs) => epochMs < (aroundEpochMs ?? Infinity));
   const later = changes.find((epochMs) => epochMs > (aroundEpochMs ?? Infinity));
   const zoomTo = (epochMs: number | undefined): void => {
-    if (aroundEpochMs === null) setPeriodMs(5 * MINUTE_MS);
+    if (aroundEpochMs === null) setPeriodMs(SHORTEST_MS);
     setAround(epochMs ?? null);
   };
-  const frame = line === null ? null : frameOf(line, periodMs, aroundEpochMs);
+  const takenEpochMs = Math.max(nowEpochMs, line?.takenEpochMs ?? 0);
+  const untilEpochMs = Math.min(takenEpochMs, (aroundEpochMs ?? Infinity) + periodMs / 2);
+  // The time before the first record would only squeeze the history of a new ring.
+  const recordedMs = Math.max(MOMENT_MS, 1.05 * (untilEpochMs - (all[0] ?? 0)));
+  const sinceEpochMs = untilEpochMs - Math.min(periodMs, recordedMs);
+  const frame = { takenEpochMs, untilEpochMs, sinceEpochMs };
   return (
     <section aria-labelledby="time-line">
       <header>
-        <h2 id="time-line">Ticket holders</h2>
+        <h2 id="time-line">Timeline</h2>
         <Periods chosenMs={periodMs} onChoice={setPeriodMs} />
       </header>
       {failure !== null && <p class="error">{failure}</p>}
-      {frame !== null && <Lines lines={line?.tickets ?? []} frame={frame} />}
+      {line !== null && <Lines lines={line.tickets} frame={frame} />}
       <p class="legend">
-        <span>▲ failover</span> <span>◆ move</span> <span>● granted by hand</span>{' '}
-        <span class="gap">no site</span>
+        <span>▲ failover</span> <span>◆ move</span> <span>● grant</span>{' '}
+        <span class="outage">service down</span> <span class="gap">no holder</span>
       </p>
       <p class="actions">
         <button type="button" disabled={earlier === undefined} onClick={() => zoomTo(earlier)}>
@@ -65,10 +72,8 @@ export function TimeLine({ version }: { readonly version: string }) {
   );
 }
 
-const LONGEST_MS = 720 * HOUR_MS;
-
 /** Always asks for the longest period, so that every change in it can be zoomed to. */
-function useTimeLine(periodMs: number, aroundEpochMs: number | null, version: string) {
+function useTimeLine(version: string) {
   const [line, setLine] = useState<TimeLineDocument | null>(null);
   const [failure, setFailure] = useState<string | null>(null);
   const minute = Math.floor(useClock() / MINUTE_MS);
@@ -78,28 +83,18 @@ function useTimeLine(periodMs: number, aroundEpochMs: number | null, version: st
       setFailure(answer.ok ? null : answer.message);
       if (answer.ok) setLine(answer.value);
     });
-  }, [periodMs, aroundEpochMs, version, minute]);
+  }, [version, minute]);
   return { line, failure };
 }
 
-/** When a site got a ticket, or a ticket was left without one, oldest first. Changes within a minute count as one. */
+/** When a site got a ticket, a ticket was left without one, or a service went down; oldest first. */
 const changesIn = (line: TimeLineDocument | null): readonly number[] =>
   (line?.tickets ?? [])
     .flatMap(({ spans, outages }) => [...spans, ...outages].map(({ fromEpochMs }) => fromEpochMs))
-    .toSorted((a, b) => a - b)
-    .filter((epochMs, index, all) => epochMs - (all[index - 1] ?? 0) > MINUTE_MS);
+    .toSorted((a, b) => a - b);
 
 interface Frame extends Period {
   readonly takenEpochMs: number;
-}
-
-function frameOf(
-  { takenEpochMs }: TimeLineDocument,
-  periodMs: number,
-  aroundEpochMs: number | null,
-): Frame {
-  const untilEpochMs = Math.min(takenEpochMs, (aroundEpochMs ?? Infinity) + periodMs / 2);
-  return { takenEpochMs, untilEpochMs, sinceEpochMs: untilEpochMs - periodMs };
 }
 
 interface PeriodsProps {
@@ -166,8 +161,6 @@ function TicketLine({ line, frame }: { readonly line: Drawn; readonly frame: Fra
             class="outage"
             x={`${String(Math.min(99.6, percent(fromEpochMs)))}%`}
             width={`${String(Math.max(0.4, percent(end ?? takenEpochMs) - percent(fromEpochMs)))}%`}
-            y="70%"
-            height="30%"
           >
             <title>{named(why)}</title>
           </rect>
@@ -180,7 +173,7 @@ function TicketLine({ line, frame }: { readonly line: Drawn; readonly frame: Fra
             ? `${spanText(line.unheldMs)} without a holder`
             : line.spans.length === 0
               ? 'no record'
-              : 'no gap'}
+              : 'no outage recorded'}
       </span>
     </li>
   );
@@ -202,6 +195,7 @@ const WIDTH_MIN = 0.4;
 
 function SpanView({ span, text, from, until, isMarked }: SpanProps) {
   const { letter, colour } = useSign(span.site ?? '');
+  const name = useNamed()(span.site ?? '');
   const width = Math.max(WIDTH_MIN, until - from);
   return (
     <g class={span.site === null ? 'gap' : colour}>
@@ -209,7 +203,7 @@ function SpanView({ span, text, from, until, isMarked }: SpanProps) {
       <rect x={percentText(Math.min(from, 100 - width))} width={percentText(width)} />
       {span.site !== null && width > 4 && (
         <text x={percentText(from + width / 2)} y="2.4em">
-          {letter}
+          {width > 3 * name.length ? name : letter}
         </text>
       )}
       {isMarked && (
@@ -221,11 +215,14 @@ function SpanView({ span, text, from, until, isMarked }: SpanProps) {
   );
 }
 
-const markOf = ({ event, by }: Span): string =>
-  event === 'move' ? '◆' : by === 'failover' ? '▲' : '●';
+/** A ticket that moves because its service has failed is a failover, too. `ring`: the cause is unknown. */
+function markOf({ event, by }: Span): string {
+  if (/^failover\b/.test(by)) return '▲';
+  return event === 'move' ? '◆' : by === 'ring' ? '' : '●';
+}
 
-const spanLine = ({ site, fromEpochMs, event, by }: Span, { takenEpochMs }: Frame): string =>
-  `${site ?? 'no site'} since ${timeText(fromEpochMs, takenEpochMs)}: ${event} by ${askerText(by)}`;
+const spanLine = ({ site, fromEpochMs }: Span, { takenEpochMs }: Frame): string =>
+  `${site ?? 'no holder'} since ${timeText(fromEpochMs, takenEpochMs)}`;
 
 const lineText = ({ ticket, spans, outages }: Drawn, frame: Frame): string =>
-  `${ticket}: ${[...spans.map((span) => spanLine(span, frame)), ...outages.map(({ why }) => why)].join('; ') || 'no site'}`;
+  `${ticket}: ${[...spans.map((span) => spanLine(span, frame)), ...outages.map(({ why }) => why)].join('; ') || 'no record'}`;

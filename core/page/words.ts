@@ -55,11 +55,12 @@ function wordsWhileUp({ verdict, level, failover, withoutQuorum }: Ticket): Stat
   if (withoutQuorum !== undefined && verdict?.text.startsWith('DANGER') !== true)
     return { mark: '▲', word: 'up without a quorum' };
   if (verdict?.weight === 'error') return { mark: '▲', word: 'in danger' };
-  if (verdict?.isFailing === true) return { mark: '▲', word: 'up, but keeps failing' };
+  if (verdict?.isFailing === true) return { mark: '▲', word: 'up, but failing repeatedly' };
   if (level === 'unprotected') return { mark: '▲', word: 'up, but unprotected' };
   if (failover?.obstacle?.cause === 'unconfirmed')
-    return { mark: '▲', word: 'up, but its failover is not confirmed' };
-  return level === 'unknown' ? stateWords.unknown : stateWords.up;
+    return { mark: '▲', word: 'up, but failover is not confirmed' };
+  if (level === 'unknown') return stateWords.unknown;
+  return urgency(verdict) > 0 ? { mark: '▲', word: 'up, with a warning' } : stateWords.up;
 }
 
 /** 0: nothing to do. */

@@ -46,6 +46,7 @@ import { witnessUses } from './witness-findings.ts';
 import { ringMap } from './ring-map.ts';
 import { verdictOf } from './status-headline.ts';
 import { nextStep } from './next-step.ts';
+import { ticketResources } from './ticket-resources.ts';
 import { summaryOf } from './ticket-summary.ts';
 
 /** null: the ring has no such ticket. */
@@ -157,6 +158,7 @@ export function readiness(
       ...about,
       next,
       since: origins.get(about.ticket) ?? null,
+      resources: ticketResources(ring.seen, about.ticket, about.holder),
       leaseLeftMs: knowledge.ring.tickets[index]?.leaseLeftMs ?? null,
     })),
     name: knowledge.ring.name,

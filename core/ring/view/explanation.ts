@@ -160,6 +160,15 @@ export const RingMap = Type.Object({
 });
 export type RingMap = Static<typeof RingMap>;
 
+const ResourceState = Type.Object({
+  id: Type.String(),
+  state: Type.String({
+    description:
+      '`started`, `promoted`, `unpromoted`, `starting`, `stopping`, `stopped`, `failed` or `unknown`',
+  }),
+});
+export type ResourceState = Static<typeof ResourceState>;
+
 const about = {
   ticket: Type.String(),
   standing,
@@ -267,6 +276,11 @@ export const Readiness = Type.Object(
         ...about,
         next: Type.Optional(next),
         since: Type.Optional(orNull(Origin)),
+        resources: Type.Optional(
+          Type.Array(ResourceState, {
+            description: 'their states at the holder; without a holder, in the whole ring',
+          }),
+        ),
         leaseLeftMs: Type.Optional(
           orNull(
             Type.Number({
