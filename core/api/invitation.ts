@@ -1,5 +1,5 @@
 /**
- * Formats and parses what `geo booth invite` prints for `geo booth join`: a token, who is invited, and where to ask. The
+ * Formats and parses what `geo invite` prints for `geo join`: a token, who is invited, and where to ask. The
  * number in the first word is that of the format.
  */
 import { printToken, readToken, type TokenText } from './token.ts';

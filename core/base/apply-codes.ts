@@ -13,7 +13,7 @@ export const applyCodes = {
     'apply-conflict': 'The change has to be made by hand. The message names the command.',
     'apply-interrupts': 'The change would interrupt a service, so it needs `--force`.',
     'apply-starts-at-boot': 'The systemd unit of a resource is enabled, so it would start without its ticket.',
-    'apply-waits': 'Something has to be done on another host, such as `geo booth join`.',
+    'apply-waits': 'Something has to be done on another host, such as `geo join`.',
     'apply-busy': 'Another command is changing the ring.',
     'apply-failed': 'A step has failed. The earlier steps stay done, and the next run continues.',
     'apply-unlisted': 'The ring has something that is not in the file.',

@@ -347,7 +347,7 @@ export const codes = {
     'data-elsewhere': 'No host that could be asked has the data of the ticket.',
     'forced-loses-data': 'The forced grant may lose acknowledged writes.',
     'forced-may-overlap': 'The forced grant may let the service run twice.',
-    'token-withdrawn': 'An operator has deleted the token of a member, or has removed that member. Only `geo booth invite` restores it.',
+    'token-withdrawn': 'An operator has deleted the token of a member, or has removed that member. Only `geo invite` restores it.',
     'change-not-a-site': 'An arbitrator cannot hold tickets. Name a site.',
     'change-key-reused': 'The `Idempotency-Key` belongs to another request.',
     'change-too-many': 'Too many changes are in progress. Wait until one has ended.',

@@ -158,12 +158,12 @@ function reactToRedirect(asked: AskedChange, leader: MemberId | null): ChangeRea
 function heldText({ ticket }: AskedChange, { holder, site }: HeardAnswer): string {
   const where = holder === undefined ? ' ("booth list" shows the site)' : ` to ${holder}`;
   const isThere = holder !== undefined && holder === site;
-  const next = isThere ? '' : `; to move it: geo booth ticket move ${ticket} ${site ?? 'SITE'}`;
+  const next = isThere ? '' : `; to move it: geo move ${ticket} ${site ?? 'SITE'}`;
   return `ticket "${ticket}" is already granted${where}${next}`;
 }
 
 const withoutQuorum = ({ ticket }: AskedChange, { site = 'SITE' }: HeardAnswer): string =>
-  `no quorum votes for that site; if the other members are lost and stay switched off: geo booth ticket grant ${ticket} ${site} --force --without-quorum`;
+  `no quorum votes for that site; if the other members are lost and stay switched off: geo grant ${ticket} ${site} --force --without-quorum`;
 
 const withoutStop = ({ ticket }: AskedChange): string =>
   `grant of ticket "${ticket}" failed: another site has lost the ticket, but its resources do not stop there (a failed stop, maintenance mode or an unmanaged resource); "geo booth ticket explain ${ticket}" names the site; ${FORCE_ADVICE}`;

@@ -59,7 +59,7 @@ const rows: readonly (readonly [ExitCode, readonly ProgramName[], readonly strin
   [
     exitCode.undecided,
     ['geo', ...booth],
-    ['grant', 'revoke', 'ticket move', 'drill'],
+    ['grant', 'revoke', 'geo move', 'drill'],
     'accepted, but the outcome is not known yet; see "booth list"',
   ],
   [exitCode.undecided, ['geo'], ['geo status'], 'with --check: UNKNOWN'],
@@ -67,7 +67,7 @@ const rows: readonly (readonly [ExitCode, readonly ProgramName[], readonly strin
   [
     exitCode.partly,
     ['geo'],
-    ['host auth', 'booth sync', 'member restrict', 'site drain', 'site standby'],
+    ['host auth', 'booth sync', 'member restrict', 'site drain', 'geo standby'],
     'partly done, partly failed',
   ],
   [

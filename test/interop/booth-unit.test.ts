@@ -89,7 +89,7 @@ describeWith(needs, 'booth@.service of Debian', () => {
     await waitUntil('the daemon to serve', () => say('booth status -c site'));
     await say('geo resource create page systemd:page --name site');
     await say('geo constraint ticket add T page --name site');
-    await say('geo booth ticket grant T --name site');
+    await say('geo grant T --name site');
     await waitUntil(
       'the service to run',
       async () => (await host.property('page', 'ActiveState')) === 'active',

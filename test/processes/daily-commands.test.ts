@@ -64,7 +64,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
   afterAll(() => ring.close());
 
   test('members are shown and chosen by their names, and JSON keeps the addresses', async () => {
-    await until(3, 'status', /geo booth ticket grant t paris/);
+    await until(3, 'status', /geo grant t paris/);
     expect(await geo(3, 'status --check')).toMatchObject({ code: 2 });
     expect(await geo(3, 'booth ticket grant t paris')).toMatchObject({ code: 0 });
     const { text } = await until(2, 'status t', /^t up at paris.*; next: lyon \(ready\)/);
@@ -125,11 +125,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
     });
     await ring.member(2).kill();
     await start(2);
-    await until(
-      1,
-      'status',
-      /UNPROTECTED.* 3 of 3 members can vote.* on lyon: geo booth site unstandby/,
-    );
+    await until(1, 'status', /UNPROTECTED.* 3 of 3 members can vote.* on lyon: geo unstandby/);
     expect(await geo(1, 'status --check')).toMatchObject({ code: 1 });
     expect(await geo(1, 'move t lyon')).toMatchObject({
       code: 1,

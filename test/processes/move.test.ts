@@ -270,7 +270,7 @@ describeWith(['linux', 'geobooth-build'], 'a move', () => {
     const status = await geo(['status', '-c', ring.ring.config, '--self', two, ...at(ring, 2)]);
     expect(status, status.stderr).toMatchObject({ code: 0 });
     expect(status.stdout).toContain(
-      `${TICKET} is not at its preferred site ${one}\n  on any member: geo booth ticket move ${TICKET} ${one}\n`,
+      `${TICKET} is not at its preferred site ${one}\n  on any member: geo move ${TICKET} ${one}\n`,
     );
   });
 

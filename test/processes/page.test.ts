@@ -90,7 +90,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     await move.click();
     const dialog = page.getByRole('dialog');
     await dialog.getByText('first, second').last().waitFor(LONG);
-    await dialog.getByText(`geo booth ticket move ${TICKET} ${address(1)}`).waitFor(LONG);
+    await dialog.getByText(`geo move ${TICKET} ${address(1)}`).waitFor(LONG);
     expect(await faults()).toEqual([]);
     const confirm = dialog.getByRole('button', { name: 'Move now' });
     // A second click at the same place confirms nothing.
@@ -165,7 +165,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
   test('a revoke wants the name of the ticket', async () => {
     await page.getByRole('button', { name: 'Revoke' }).click();
     const confirm = page.getByRole('button', { name: 'Revoke now' });
-    await page.getByText(`geo booth ticket revoke ${TICKET} ${address(1)}`).waitFor(LONG);
+    await page.getByText(`geo revoke ${TICKET} ${address(1)}`).waitFor(LONG);
     expect(await confirm.isEnabled()).toBe(false);
     await page.getByRole('textbox', { name: 'Type its name' }).fill(TICKET);
     await confirm.click(LONG);

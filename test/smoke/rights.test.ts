@@ -40,15 +40,15 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
   await hosts.say(one, `cat >/etc/booth/booth.local.conf; ${issue}`, settings);
   await hosts.say(one, `geo booth setup ${members} tickets db ${times} web ${times}`);
   const invite = async (host: Name) =>
-    /geobooth1\.\S+/.exec(await hosts.say(one, `geo booth invite ${addresses[host]}`))?.[0] ?? '';
-  for (const host of [two, removed]) await hosts.say(host, 'geo booth join', await invite(host));
+    /geobooth1\.\S+/.exec(await hosts.say(one, `geo invite ${addresses[host]}`))?.[0] ?? '';
+  for (const host of [two, removed]) await hosts.say(host, 'geo join', await invite(host));
   const oldKey = await hosts.say(removed, 'base64 /etc/booth/booth.key');
   const replacing = hosts.say(
     one,
     `geo booth member replace ${addresses[removed]} ${addresses[voter]} --vote-only >/run/replace 2>&1 || { cat /run/replace; false; }`,
   );
   const printed = () => hosts.say(one, "grep -o 'geobooth1\\.[^ ]*' /run/replace");
-  await hosts.say(voter, 'geo booth join', await waitUntil('the invitation', printed, PATIENCE));
+  await hosts.say(voter, 'geo join', await waitUntil('the invitation', printed, PATIENCE));
   await replacing;
   expect(await hosts.say(two, 'base64 /etc/booth/booth.key')).not.toBe(oldKey);
 

@@ -130,7 +130,7 @@ function obstacleToChange(
   const runsThere = pending.some((one) => one.resource === resource && one.site.address === holder);
   const follows = isRenamed ? !runsAlone(input, to, from) : !input.granted.has(to);
   if (holder !== undefined && runsThere && !follows && input.holders.get(to) !== holder)
-    return `it runs at ${labelOf(input, holder)}, which does not hold ${to}; first run: geo ${input.holders.has(to) ? 'move' : 'booth ticket grant'} ${to} ${labelOf(input, holder)}`;
+    return `it runs at ${labelOf(input, holder)}, which does not hold ${to}; first run: geo ${input.holders.has(to) ? 'move' : 'grant'} ${to} ${labelOf(input, holder)}`;
   return isRenamed ? null : absence(input);
 }
 

@@ -112,7 +112,7 @@ function checkHeldTicket(
     plan.problems.push(
       problem(
         'apply-conflict',
-        `the mode of ${config.name} cannot change while ${holder.label} holds it; first stop its service: geo booth ticket revoke ${config.name}`,
+        `the mode of ${config.name} cannot change while ${holder.label} holds it; first stop its service: geo revoke ${config.name}`,
       ),
     );
   if (config.handler !== null && JSON.stringify(config.handler) !== JSON.stringify(before.handler))

@@ -6,6 +6,7 @@ import type { Call, Command, Program } from '../terminal/command.ts';
 import { applyCommands, taskCommand } from './commands/apply-commands.ts';
 import { boothCommands } from './commands/booth-commands.ts';
 import { constraintCommands } from './commands/constraint-commands.ts';
+import { helpSections } from './commands/help-sections.ts';
 import { hostCommands } from './commands/host-commands.ts';
 import { resourceCommands } from './commands/resource-commands.ts';
 import { resourceShowCommands } from './commands/resource-show-commands.ts';
@@ -49,15 +50,15 @@ const commandsWith = (kinds: readonly DataKind[]): readonly Command[] => [
 
 export const geoWith = (kinds: readonly DataKind[]): Program => ({
   name: 'geo',
-  does: 'Manages the tickets of a ring of sites, and the resources that follow them. To create a ring, begin with "geo apply" or "geo booth setup". If something is wrong, begin with "geo status".',
+  does: 'Keeps a service running at exactly one of several sites. The site that holds its ticket runs it. To set that up, begin with "geo apply". If something is wrong, begin with "geo status".',
   commands: commandsWith(kinds),
   options: Object.fromEntries(kinds.flatMap(({ options }) => Object.entries(options))),
   loadKinds: () => Promise.all(kinds.map((kind) => kind.load())),
   replaced: async () => (await import('./other-tools/unsupported-commands.ts')).unsupportedCommands,
-  respell: respelled,
+  respell: (argv) => respelled(withBooth(argv)),
   run: runWithNames,
   nouns: {
-    booth: 'the ring: its configuration, tickets and daemons',
+    booth: 'the daemon, members, tickets and booth.conf',
     ...Object.fromEntries(kinds.map(({ name, does }) => [name, does])),
     resource: 'create, change and show resources',
     constraint: 'tie resources to tickets, nodes and each other',
@@ -71,9 +72,23 @@ export const geoWith = (kinds: readonly DataKind[]): Program => ({
     host: 'trust the daemons of other hosts',
     token: 'tokens that give other hosts access to this host',
   },
-  examples: ['geo status', 'geo move ticket-a lyon', 'geo history --since 1d', 'geo help resource'],
+  sections: helpSections(kinds.map(({ name }) => name)),
+  examples: [
+    'geo apply ring.yaml',
+    'geo status',
+    'geo move ticket-a lyon',
+    'geo history --since 1d',
+    'geo help resource',
+  ],
   manner: 'pcs',
 });
+
+/** The groups within `geo booth` need not be preceded by that word. `site ticket` is a command of crmsh. */
+function withBooth(argv: readonly string[]): readonly string[] {
+  const at = argv[0] === 'help' ? 1 : 0;
+  const isGroup = ['ticket', 'site', 'member', 'witness'].includes(argv[at] ?? '');
+  return isGroup && argv[at + 1] !== 'ticket' ? argv.toSpliced(at, 0, 'booth') : argv;
+}
 
 /** Most commands have nothing to do with members, and load nothing for their names. */
 async function runWithNames(call: Call, terminal: Terminal): Promise<number> {

@@ -61,12 +61,42 @@ export const commandsIn = (
     return name === undefined ? [] : [[name, command] as const];
   });
 
+type Entry = readonly [name: string, description: string, section?: string];
+
+const OTHER = 'Other';
+
+const beginsWith = (name: string, start: string): boolean => `${name} `.startsWith(`${start} `);
+
+/** The heading under which the help of a group lists a command. */
+export const sectionOf = ({ sections }: Program, group: readonly string[], name: string): string =>
+  Object.entries(sections?.[group.join(' ')] ?? {}).find(([, starts]) =>
+    starts.some((start) => beginsWith(name, start)),
+  )?.[0] ?? OTHER;
+
+/** A list with sections is an overview, so it has only the first clause of each description. */
+function inSections(
+  program: Program,
+  group: readonly string[],
+  entries: readonly Entry[],
+): readonly Entry[] {
+  const sections = program.sections?.[group.join(' ')];
+  if (sections === undefined) return entries;
+  const starts = Object.values(sections).flat();
+  const rank = ([name]: Entry): number => {
+    const index = starts.findIndex((start) => beginsWith(name, start));
+    return index < 0 ? starts.length : index;
+  };
+  return entries
+    .toSorted((one, other) => rank(one) - rank(other))
+    .map(([name, text]) => [name, text.split('; ')[0] ?? '', sectionOf(program, group, name)]);
+}
+
 interface HelpPage {
   /** The first line, without `Usage:`. */
   readonly usage: string;
   readonly description: string;
   readonly flags: readonly NamedOption[];
-  readonly commands: readonly (readonly [name: string, description: string])[];
+  readonly commands: readonly Entry[];
   readonly examples: readonly string[];
   /** The last paragraph. */
   readonly end: string;
@@ -86,7 +116,8 @@ function helpText({ usage, description, flags, commands, examples, end }: HelpPa
   };
   const node = new Node().description(description).helpOption(false).helpCommand(false);
   for (const one of flags) node.addOption(optionOf(one));
-  for (const [name, text] of commands) node.addCommand(new Node(name).description(text));
+  for (const [name, text, section = 'Commands'] of commands)
+    node.addCommand(new Node(name).description(text).helpGroup(`${section}:`));
   const lines = examples.map((example) => `  ${example}\n`).join('');
   return `${node.configureHelp(layout).helpInformation()}\nExamples:\n${lines}\n${end}`;
 }
@@ -115,7 +146,11 @@ export function groupHelp(program: Program, group: readonly string[]): string {
     usage: `${[program.name, ...group].join(' ')} <command>`,
     description: '',
     flags: [],
-    commands: commands.map(([name, { does }]) => [name, does]),
+    commands: inSections(
+      program,
+      group,
+      commands.map(([name, { does }]) => [name, does]),
+    ),
     examples: commands.slice(0, 1).map(([, { example }]) => `${program.name} ${example}`),
     end: `"${program.name} help COMMAND" prints the help of a command.\n`,
   });
@@ -125,19 +160,23 @@ export function groupHelp(program: Program, group: readonly string[]): string {
 export function programHelp(program: Program): string {
   const { name, does, commands, nouns, examples } = program;
   const single = commands.flatMap((command) => {
-    const short = namesOf(command).find((one) => !Object.hasOwn(nouns, one.split(' ')[0] ?? ''));
-    return short === undefined ? [] : [[short, command] as const];
+    const [first = ''] = namesOf(command);
+    return Object.hasOwn(nouns, first.split(' ')[0] ?? '') ? [] : [[first, command] as const];
   });
   const flags = Object.keys(nouns).length === 0 ? commands.flatMap((one) => one.flags) : [];
   return helpText({
     usage: `${name} <command> [options]`,
     description: does,
     flags: optionsNamed([...new Set(flags), '--version', '--help'], program.options),
-    commands: [
-      ...single.map(([one, command]) => [one, command.does] as const),
-      ...Object.entries(nouns),
-      ['help [<command>]', 'print the help of a command'],
-    ],
+    commands: inSections(
+      program,
+      [],
+      [
+        ...single.map(([one, command]) => [one, command.does] as const),
+        ...Object.entries(nouns),
+        ['help [<command>]', 'print the help of a command'],
+      ],
+    ),
     examples,
     end:
       Object.keys(nouns).length === 0

@@ -57,6 +57,12 @@ export interface Call extends Line {
   readonly argv: readonly string[];
 }
 
+/**
+ * For each group of commands, the headings of its help, each with the names that the commands below it begin with.
+ * The key `''` is the program itself.
+ */
+export type HelpSections = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+
 /** A program with its commands. */
 export interface Program {
   readonly name: ProgramName;
@@ -73,6 +79,7 @@ export interface Program {
   readonly run?: Command['run'];
   /** First words that several commands share, each with a description. */
   readonly nouns: Readonly<Record<string, string>>;
+  readonly sections?: HelpSections;
   readonly examples: readonly string[];
   /**
    * `pcs`: errors also show the usage, and `--output-format json` always prints a document.

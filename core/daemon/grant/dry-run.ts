@@ -22,7 +22,7 @@ export async function planChange(
     ticket,
     change,
     site: address,
-    command: `geo booth ticket ${change} ${ticket} ${address}`,
+    command: `geo ${change} ${ticket} ${address}`,
     stops: change === 'revoke' ? idsOf(resources.filter(isRunning)) : [],
     starts: change === 'grant' ? idsOf(resources) : [],
     obstacles: change === 'grant' ? obstacles.map(({ code, message }) => ({ code, message })) : [],

@@ -110,7 +110,7 @@ function refuseOver(
   { user, isUsed, isVoteOnly }: TokenRecord,
   server: string,
 ): void {
-  const again = `run on ${server}: geo booth invite ${isVoteOnly === true ? '--vote-only ' : ''}${user}`;
+  const again = `run on ${server}: geo invite ${isVoteOnly === true ? '--vote-only ' : ''}${user}`;
   if (isUsed === true)
     sendProblem(
       reply,

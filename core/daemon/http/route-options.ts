@@ -51,7 +51,7 @@ export function optionsOf<const R extends Route>(route: R) {
 export function needText(need: Route['need']): string {
   if (need === 'none') return 'Needs no token.';
   if (need === 'known') return 'Needs any valid token.';
-  if (need === 'invited') return 'Needs an invitation of `geo booth invite`.';
+  if (need === 'invited') return 'Needs an invitation of `geo invite`.';
   if (need === 'data') return 'Needs a token with the right `key` that is not an invitation.';
   if (need === 'local') return 'Answered only over the unix socket of the host itself.';
   return `Needs a token with the right \`${need}\`.`;

@@ -69,7 +69,7 @@ async function begin(book: Book, wanted: WantedDrill): Promise<Result<Begun, Pro
   const open = [...book.runs.values()].filter((run) => run.now().state !== 'ended');
   const other = open.find((run) => run.state().order.ticket === ticket);
   if (other !== undefined) {
-    const message = `a drill of ${ticket} is ${other.now().state === 'planned' ? 'planned' : 'in progress'} already; to cancel it: geo booth drill ${ticket} --cancel`;
+    const message = `a drill of ${ticket} is ${other.now().state === 'planned' ? 'planned' : 'in progress'} already; to cancel it: geo drill ${ticket} --cancel`;
     return err(problem('drill-under-way', message));
   }
   if (open.length >= apiLimits.operationsMax) {

@@ -64,7 +64,7 @@ export async function orderMove(
 function notHeld(ticket: string, kind: 'nobody' | 'unknown'): Problem {
   const message =
     kind === 'nobody'
-      ? `no site holds ${ticket}, so it cannot be moved; grant it instead: geo booth ticket grant ${ticket} SITE`
+      ? `no site holds ${ticket}, so it cannot be moved; grant it instead: geo grant ${ticket} SITE`
       : `this member does not know which site holds ${ticket}; ask another one: geo booth ticket explain ${ticket}`;
   return problem('move-not-held', message);
 }
@@ -106,7 +106,7 @@ export async function planDocument(world: PlanWorld, order: MoveOrder): Promise<
     from: order.from,
     to: order.to,
     gapMs,
-    command: `geo booth ticket move ${order.ticket} ${order.to}`,
+    command: `geo move ${order.ticket} ${order.to}`,
     obstacles: [...obstacles],
     waits: [...waits],
     stops: [...stops],

@@ -52,7 +52,7 @@ export async function inviteUnjoined(
     all.push({
       ...made.value,
       name: member.label,
-      command: `sudo geo booth join${context.ringOptions} ${made.value.invitation}`,
+      command: `sudo geo join${context.ringOptions} ${made.value.invitation}`,
     });
   }
   kept.set(all.map(({ name: _name, command: _command, ...stored }) => stored));

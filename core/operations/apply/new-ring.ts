@@ -111,7 +111,7 @@ async function runningSites(
           ? [
               problem(
                 'apply-conflict',
-                `this host has no ring, but one already runs at ${label}; to join it, run there: geo booth invite ${own.address}`,
+                `this host has no ring, but one already runs at ${label}; to join it, run there: geo invite ${own.address}`,
               ),
             ]
           : [],

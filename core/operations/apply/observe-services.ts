@@ -115,7 +115,7 @@ function concernAbout({ ticket, level, verdict }: Seen, isChanged: boolean): Pro
   if (verdict?.state === 'nobody')
     return warning(
       'apply-unprotected',
-      `no site holds ${ticket}; to start its service: geo booth ticket grant ${ticket} SITE`,
+      `no site holds ${ticket}; to start its service: geo grant ${ticket} SITE`,
     );
   const isDown = level !== 'unprotected' && level !== 'protected';
   return (isDown && isChanged ? problem : warning)(

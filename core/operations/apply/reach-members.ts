@@ -119,7 +119,7 @@ async function reachOne(
   const { code, message } = failure;
   const unchecked = warning(
     'apply-unchecked',
-    `the files of ${label} were not compared: ${code === 'host-unknown' ? `it does not trust this host, which "geo booth invite --vote-only ${address}" would change` : message}`,
+    `the files of ${label} were not compared: ${code === 'host-unknown' ? `it does not trust this host, which "geo invite --vote-only ${address}" would change` : message}`,
   );
   if (known?.role === 'arbitrator' && (await isAnswering(known, ring)))
     return found('untrusted', unchecked);
@@ -161,14 +161,14 @@ function siteDown(found: Problem, { label, address }: ListedMember, isSkipped: b
     : 'if';
   return problem(
     code,
-    `all sites must answer, but ${label} does not (${message}); ${remedy} the site was rebuilt, run here: geo booth invite ${address}`,
+    `all sites must answer, but ${label} does not (${message}); ${remedy} the site was rebuilt, run here: geo invite ${address}`,
   );
 }
 
 export const notJoined = ({ label, address, role }: ListedMember): Problem =>
   (role === 'site' ? problem : warning)(
     'host-unknown',
-    `this host has no token with the right administer for ${label}; run here: geo booth invite ${role === 'site' ? '' : '--vote-only '}${address}`,
+    `this host has no token with the right administer for ${label}; run here: geo invite ${role === 'site' ? '' : '--vote-only '}${address}`,
   );
 
 /** A passive node needs no `geo host serve` for its own tasks. */

@@ -130,7 +130,7 @@ function syncReport({ wanted, copied }: Run): ConfigReport {
     return { ...copyReport([...members, ...nodes], wanted), document };
   // As with pcs, a new ring is first synchronised within its own cluster.
   const report = copyReport(nodes, wanted);
-  const message = `nothing was sent to ${wanted.members.join(', ')}: this host does not trust them yet. For new members, run "geo booth invite ${wanted.members.join(' ')}" here. For running members, run "geo host auth NODE" here and sync again, or run "geo booth pull NODE" on each of them`;
+  const message = `nothing was sent to ${wanted.members.join(', ')}: this host does not trust them yet. For new members, run "geo invite ${wanted.members.join(' ')}" here. For running members, run "geo host auth NODE" here and sync again, or run "geo booth pull NODE" on each of them`;
   return { ...report, problems: [...report.problems, warning('host-unknown', message)], document };
 }
 

@@ -99,7 +99,7 @@ export async function performTrust(
     });
     return found === undefined ? [] : failure(found.message, found.code);
   }
-  return failure(`no other host has one that works; run here: geo booth invite ${member}`);
+  return failure(`no other host has one that works; run here: geo invite ${member}`);
 }
 
 /** A member that joins leaves its token only on the node that has the daemon. What stays missing shows in the next survey. */

@@ -71,7 +71,7 @@ export async function createInvitation(
     port: site?.port ?? apiPortOf(apiListen, here.stateDir),
     ...(change === undefined ? {} : { change }),
   });
-  const command = `sudo geo booth join${context.ringOptions} ${text}`;
+  const command = `sudo geo join${context.ringOptions} ${text}`;
   return ok({ text, command, expiresEpochMs: made.value.expiresEpochMs ?? 0 });
 }
 

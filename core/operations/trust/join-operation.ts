@@ -1,4 +1,4 @@
-/** The operation of `geo booth join`. `plan-join.ts` has its steps. */
+/** The operation of `geo join`. `plan-join.ts` has its steps. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { rights, voterRights } from '../../api/caller-rights.ts';
 import type { Invitation } from '../../api/invitation.ts';

@@ -127,11 +127,11 @@ function explained(
   const [first] = problems;
   const place = withPort(address, port);
   if (first?.code === 'certificate-changed') {
-    const message = `${place} shows a different certificate than the host that invited ${member}, so nothing was sent: another server may be intercepting the connection; if ${from} was reinstalled, run there: geo booth invite ${member}`;
+    const message = `${place} shows a different certificate than the host that invited ${member}, so nothing was sent: another server may be intercepting the connection; if ${from} was reinstalled, run there: geo invite ${member}`;
     return [problem('certificate-other', message)];
   }
   if (first?.code === 'api-not-authorized') {
-    const message = `${from} does not know this invitation, perhaps because a newer one has replaced it: run there: geo booth invite ${member}`;
+    const message = `${from} does not know this invitation, perhaps because a newer one has replaced it: run there: geo invite ${member}`;
     return [problem('invitation-unknown', message)];
   }
   if (kind !== 'offline') return problems;
@@ -205,7 +205,7 @@ function placeIn(
   const place = { self: self.value, inviter: inviter.value, isAddressUp: exact.ok };
   if (exact.ok && exact.value.id !== self.value.id) {
     const own = exact.value.address.text;
-    const message = `this invitation is for ${member}, and this host is ${own}: run on ${from}: geo booth invite ${own}`;
+    const message = `this invitation is for ${member}, and this host is ${own}: run on ${from}: geo invite ${own}`;
     return err(problem('invitation-other-member', message));
   }
   return exact.ok || isRunByCluster(here, self.value) ? ok(place) : exact;

@@ -1,5 +1,5 @@
 /**
- * Plans the exchanges of tokens that `geo booth join` could not make: a host that joins exchanges tokens only with the members
+ * Plans the exchanges of tokens that `geo join` could not make: a host that joins exchanges tokens only with the members
  * that answer at that moment, and only with one node of a Pacemaker site. A token that an operator has deleted is never restored.
  */
 import { problem, type Problem } from '../../base/problem.ts';
@@ -58,5 +58,5 @@ export function planTrust({ self, members, nodes, knows }: TrustSurvey): Plan<Tr
 export const withdrawn = (host: string, member: string): Problem =>
   problem(
     'token-withdrawn',
-    `${host} has deleted or restricted the token of ${member}; to restore it, run on ${host}: geo booth invite ${member}`,
+    `${host} has deleted or restricted the token of ${member}; to restore it, run on ${host}: geo invite ${member}`,
   );

@@ -37,7 +37,7 @@ export function isUnderWay(here: Here): boolean {
   return note !== undefined && Date.now() - note.mtimeMs < UNDER_WAY_MS;
 }
 
-const UNFINISHED = 'geo booth join has not finished: repeat it\n';
+const UNFINISHED = 'geo join has not finished: repeat it\n';
 const NEW_STATE = `${UNFINISHED}It has made the state folder, too.\n`;
 
 /** A site that holds a ticket is never taken back. */

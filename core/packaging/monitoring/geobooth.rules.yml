@@ -10,7 +10,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Two sites hold ticket {{ $labels.ticket }}'
-          description: 'Its service may run twice and damage its data. Perhaps operators have granted it to both. On both sites, run "geo booth ticket explain {{ $labels.ticket }}", which names the sites. Then stop it at one of them: "geo booth ticket revoke {{ $labels.ticket }} SITE".'
+          description: 'Its service may run twice and damage its data. Perhaps operators have granted it to both. On both sites, run "geo booth ticket explain {{ $labels.ticket }}", which names the sites. Then stop it at one of them: "geo revoke {{ $labels.ticket }} SITE".'
 
       # While a site asks for votes, the ticket is now unheld, now in an election.
       - alert: TicketUnheld
@@ -166,7 +166,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Ticket {{ $labels.ticket }} moves between sites repeatedly'
-          description: 'It was granted {{ $value | printf "%.0f" }} times within 1 hour. A site may lose its connection or its leases repeatedly. On any member, "geo booth history {{ $labels.ticket }}" says when and why.'
+          description: 'It was granted {{ $value | printf "%.0f" }} times within 1 hour. A site may lose its connection or its leases repeatedly. On any member, "geo history {{ $labels.ticket }}" says when and why.'
 
       - alert: JournalSlow
         expr: histogram_quantile(0.99, rate(geobooth_journal_flush_duration_seconds_bucket[10m])) > 0.5

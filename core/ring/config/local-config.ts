@@ -55,7 +55,7 @@ export const localKeys = {
   prefer:
     'only in the file, one line for each ticket: TICKET SITE, then when the ticket returns to that site: never, manual, after-stable 30m, window 02:00-04:00',
   drill:
-    'only in the file, one line for each date: TICKET DAY HH:MM, then stay 10m, target 60s; the site that holds the ticket then rehearses a failover (geo booth drill)',
+    'only in the file, one line for each date: TICKET DAY HH:MM, then stay 10m, target 60s; the site that holds the ticket then rehearses a failover (geo drill)',
   'failover-sites':
     'only in the file, one line for each ticket: TICKET SITE..., the sites that take the ticket after a failure, the first choice first; by default all sites',
   'move-on-failure':

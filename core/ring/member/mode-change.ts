@@ -49,7 +49,7 @@ export function modeObstacles(
     const who = id === self.id ? 'this site' : (site ?? 'another site');
     const message =
       `ticket ${name} cannot change its mode to ${mode} yet: ${who} may hold it ${untilText(record, before, now)}; ` +
-      `set mode = ${before} again, start, revoke the ticket (geo booth ticket revoke ${name}), then change the mode`;
+      `set mode = ${before} again, start, revoke the ticket (geo revoke ${name}), then change the mode`;
     return [problem('mode-of-held-ticket', message)];
   });
 }

@@ -130,7 +130,7 @@ function inUse(member: Member, now: Instant, name: string, what: string): Proble
 function useOf(member: Member, now: Instant, { state, config }: TicketSlot): string | null {
   const { self } = member.setup;
   const holder = holderIn(state, config.mode, now);
-  const revoke = `revoke it first (geo booth ticket revoke ${config.name})`;
+  const revoke = `revoke it first (geo revoke ${config.name})`;
   if (holder === self.id || state.role === 'leader' || state.lease !== null)
     return `this site holds it; ${revoke}`;
   if (holder !== null) {

@@ -248,7 +248,7 @@ const atHome = (state: DrillState): DrillDecision =>
 /** The ticket cannot go home. It works where it is, so it stays. */
 function stranded(state: DrillState, reason: string): DrillDecision {
   const { ticket, home, to } = state.order;
-  const message = `${ticket} is still at ${to}, because it cannot return to ${home}: ${reason}; when that is fixed: geo booth ticket move ${ticket} ${home}`;
+  const message = `${ticket} is still at ${to}, because it cannot return to ${home}: ${reason}; when that is fixed: geo move ${ticket} ${home}`;
   return endAs(state, 'elsewhere', message);
 }
 
@@ -264,7 +264,7 @@ function end(state: DrillState, outcome: MoveOutcome, reason: string): DrillDeci
     stayed: `the drill did not begin, ${ticket} stays where it is${because}`,
     returned: `the drill ended early, ${ticket} is at ${home} again${because}`,
     elsewhere: `the drill ended early, ${ticket} is now at ${reason}, but the drill did not move it there`,
-    nowhere: `the drill ended early, and no site holds ${ticket}${because}; to grant it: geo booth ticket grant ${ticket} ${home}`,
+    nowhere: `the drill ended early, and no site holds ${ticket}${because}; to grant it: geo grant ${ticket} ${home}`,
     unclear: `the drill ended early, and the holder of ${ticket} is unknown${because}; to find out: geo status`,
   };
   return endAs(state, outcome, messages[outcome]);

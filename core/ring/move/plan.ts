@@ -191,7 +191,7 @@ function obstaclesAtHome(
     holdsManually(seen),
   );
   if (rival !== undefined && holdsManually(from)) {
-    const message = `${order.ticket} is held twice, by ${order.from} and ${rival.address}; revoke it at the site that must stop: geo booth ticket revoke ${order.ticket} SITE`;
+    const message = `${order.ticket} is held twice, by ${order.from} and ${rival.address}; revoke it at the site that must stop: geo revoke ${order.ticket} SITE`;
     found.push({ code: 'held-twice', message });
   }
   if (from.kind === 'report' && from.ticket.withoutQuorum !== undefined)

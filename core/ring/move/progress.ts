@@ -119,7 +119,7 @@ function messageOf({ order, returning }: MoveState, outcome: MoveOutcome, reason
         ? `${ticket} stays at ${to} although the move has failed, because ${from} lacks the newest writes: ${returning?.reason ?? ''}`
         : `${ticket} is now at ${reason}, but this move did not bring it there`;
     case 'nowhere':
-      return `no site holds ${ticket}${because}; to grant it again after its resources have stopped everywhere: geo booth ticket grant ${ticket} SITE`;
+      return `no site holds ${ticket}${because}; to grant it again after its resources have stopped everywhere: geo grant ${ticket} SITE`;
     case 'unclear':
       return `the holder of ${ticket} is unknown${because}; to find out: geo status`;
   }

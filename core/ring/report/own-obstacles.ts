@@ -94,7 +94,7 @@ export function exclusion(member: Member, { config }: TicketSlot): readonly Obst
   const message = excludedBecause({ config, self: member.setup.self, unfit: member.unfit, stops });
   if (message === null) return [];
   return stops?.isSiteInStandby === true
-    ? [{ code: 'site-standby', message, next: 'geo booth site unstandby' }]
+    ? [{ code: 'site-standby', message, next: 'geo unstandby' }]
     : [{ code: 'takeover-excluded', message }];
 }
 

@@ -80,8 +80,7 @@ export const unknownText = ({ isUnconfirmed }: TicketState): string =>
     ? 'this member is new or has lost its journal, and cannot know whether the ticket was revoked'
     : 'the members have changed, and only members that do not answer can know whether data is behind, or whether the ticket was revoked';
 
-export const grantCommand = (ticket: string, site: string): string =>
-  `geo booth ticket grant ${ticket} ${site}`;
+export const grantCommand = (ticket: string, site: string): string => `geo grant ${ticket} ${site}`;
 
 /** The site that cannot take the ticket over because of this member; null: none, or the ticket is held or revoked. */
 export function helplessSite(state: TicketState, now: Instant): MemberId | null {

@@ -55,7 +55,7 @@ export function onManualClaim(turn: Turn, message: PeerMessage): void {
     repeatClaim(turn, message.from);
     tell(turn, 'error', {
       event: 'granted-twice',
-      message: `this manual ticket is also granted to ${nameOf(context, message.from)}; revoke it at the site that must stop: geo booth ticket revoke ${context.config.name} SITE`,
+      message: `this manual ticket is also granted to ${nameOf(context, message.from)}; revoke it at the site that must stop: geo revoke ${context.config.name} SITE`,
       fields: { site: nameOf(context, message.from) },
     });
     return;

@@ -12,7 +12,7 @@ export const silentClaims = (
 
 /** The command that leaves one holder. */
 export const revokeSurplus = (ticket: TicketDocument, seen: readonly SeenMember[]): string =>
-  `geo booth ticket revoke ${ticket.ticket} ${earlierHolder(ticket, seen)}`;
+  `geo revoke ${ticket.ticket} ${earlierHolder(ticket, seen)}`;
 
 /**
  * The site whose grant of a manual ticket is the older one, or a placeholder if that is unknown. Both holders must name

@@ -35,7 +35,7 @@ export function pauseText({ ticket, seen, standby }: PauseFacts): string | null 
 }
 
 export const forcedGrant = (ticket: string, site: string): string =>
-  `geo booth ticket grant ${ticket} ${site} --force`;
+  `geo grant ${ticket} ${site} --force`;
 
 /** When the holder starts, and why not now. A site that keeps reporting puts the end off, so no time is promised then. */
 export function startWaitText(holder: SeenMember, ticket: string, wait: StartWait): string {

@@ -87,7 +87,7 @@ function firstGrant({ ticket, about, standby, findings, seen }: StepFacts): Step
     isFromRingFile(report?.config.text, ticket.ticket)
   )
     return { member: site, command: APPLY_AGAIN };
-  return { member: null, command: `geo booth ticket grant ${ticket.ticket} ${site}` };
+  return { member: null, command: `geo grant ${ticket.ticket} ${site}` };
 }
 
 /** A service that is down may still be better off at a site where it has failed in another way. */
@@ -123,7 +123,7 @@ function moveAway(facts: StepFacts): Step {
     about.verdict?.isFailing === true;
   const isStuck = findings.some((one) => one.member === leader && ruleOf(one).pinsService);
   if (leader === null || target === undefined || !isDown || isStuck) return null;
-  return { member: null, command: `geo booth ticket move ${ticket} ${target}` };
+  return { member: null, command: `geo move ${ticket} ${target}` };
 }
 
 function remedyIn(findings: readonly Finding[]): Step {

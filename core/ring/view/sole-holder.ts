@@ -70,13 +70,13 @@ export function soleHolderFindings(facts: Facts): readonly Finding[] {
   if (holding === null) return wayOut(facts);
   const { site, kind, rivals, serving, waitsFor } = holding;
   const { ticket } = facts.ticket;
-  const revoke = (address: string): string => `geo booth ticket revoke ${ticket} ${address}`;
+  const revoke = (address: string): string => `geo revoke ${ticket} ${address}`;
   if (kind === 'manual')
     return [
       finding(
         'without-quorum',
         site,
-        `no other site starts the service while ${site} holds the ticket as a manual one; to return to automatic failover, run there: ${revoke(site)} && geo booth ticket update ${ticket} mode=automatic && geo booth reload && geo booth ticket grant ${ticket} ${site}`,
+        `no other site starts the service while ${site} holds the ticket as a manual one; to return to automatic failover, run there: ${revoke(site)} && geo booth ticket update ${ticket} mode=automatic && geo booth reload && geo grant ${ticket} ${site}`,
       ),
     ];
   const others = rivals.join(' and ');

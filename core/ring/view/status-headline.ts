@@ -79,7 +79,7 @@ function heldTwice(facts: VerdictFacts): Verdict {
     return verdict('up', 'error', text);
   }
   const { state, weight, text } = serviceAt(holder, facts);
-  const warning = `also granted to ${silent.join(' and ')}, which does not answer and runs the service whenever it is up; as soon as it answers: geo booth ticket revoke ${ticket.ticket} ${silent[0] ?? ''}`;
+  const warning = `also granted to ${silent.join(' and ')}, which does not answer and runs the service whenever it is up; as soon as it answers: geo revoke ${ticket.ticket} ${silent[0] ?? ''}`;
   return verdict(state, atLeastWarning(weight), `${text}; ${warning}`);
 }
 

@@ -58,7 +58,7 @@ export function summaryOf(
     case 'revoked':
       return stopping.length > 0
         ? `nobody holds ${name}: it was revoked, and its resources are still stopping at ${stopping.join(' and ')}`
-        : `nobody holds ${name}: it was revoked; to grant it again: geo booth ticket grant ${name} SITE`;
+        : `nobody holds ${name}: it was revoked; to grant it again: geo grant ${name} SITE`;
     case 'never-granted':
       return `nobody holds ${name} yet: an operator has to grant it for the first time`;
   }

@@ -11,7 +11,7 @@ import {
   type SeenMember,
 } from '../readiness/reachability.ts';
 
-export const JOIN = 'geo booth join';
+export const JOIN = 'geo join';
 
 /** null: the member answers and reports. */
 export const unreachedFinding = (one: SeenMember, seen: readonly SeenMember[]): Finding | null =>

@@ -29,7 +29,7 @@
       when: applied.rc not in [0, 4]
 
     - name: Join the ring
-      ansible.builtin.command: { cmd: geo booth join, stdin: '{{ own[0].invitation }}' }
+      ansible.builtin.command: { cmd: geo join, stdin: '{{ own[0].invitation }}' }
       vars:
         own: "{{ (applied.stdout | from_json).invitations | selectattr('name', 'eq', inventory_hostname) | list }}"
       when: applied.rc == 4 and own | length > 0

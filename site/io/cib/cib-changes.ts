@@ -111,7 +111,7 @@ function changeTicket(
     return written(cluster);
   }
   if (use === 'held') {
-    const message = `this site holds ticket "${ticket}"; revoke it first: geo booth ticket revoke ${ticket}`;
+    const message = `this site holds ticket "${ticket}"; revoke it first: geo revoke ${ticket}`;
     return refused([problem('booth-ticket-operation-failed', message)]);
   }
   if (use === 'busy') {

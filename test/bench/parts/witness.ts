@@ -52,8 +52,8 @@ async function addWitness(hosts: DatabaseHosts): Promise<void> {
     first,
     `geo booth setup sites ${addresses[first]} ${addresses[second]} tickets db ${TICKET}`,
   );
-  const invitation = await hosts.say(first, `geo booth invite ${addresses[second]} 2>/dev/null`);
-  await hosts.say(second, 'geo booth join', invitation.split(' ').at(-1));
+  const invitation = await hosts.say(first, `geo invite ${addresses[second]} 2>/dev/null`);
+  await hosts.say(second, 'geo join', invitation.split(' ').at(-1));
   await hosts.say(first, `geo booth witness add ${STORE_URL}/db --credentials ${credentials}`);
 }
 
@@ -72,7 +72,7 @@ async function measure(context: PartContext, hasWitness: boolean): Promise<reado
       `geo resource create service ocf:geobooth:command ${command} op stop timeout=2s --ticket db`,
     );
   const holder: Site = sites[0];
-  await hosts.say(holder, 'geo booth ticket grant db');
+  await hosts.say(holder, 'geo grant db');
   const spans: number[] = [];
   for (let round = 0; round < (context.isQuick ? 1 : 6); round += 1) {
     if (round > 0) await hosts.say(holder, `geo move db ${holder}`);

@@ -57,7 +57,7 @@ export function operate<Name extends string>(hosts: Hosts<Name>, names: readonly
       save(text);
       const { invitations } = await geo(first, `apply ${FILE}`, 4);
       for (const [index, host] of others.entries())
-        await say(host, 'geo booth join', invitations[index].invitation);
+        await say(host, 'geo join', invitations[index].invitation);
     },
     untilProtected: (host: Name, site: string) =>
       until(host, `geo status --check | grep '^OK.* up at ${site}'`),

@@ -59,8 +59,8 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
     ring.save(text);
     const { invitations } = await ring.apply(paris, '', 4);
     expect(await ring.apply(paris, '', 4)).toMatchObject({ isChanged: false, invitations });
-    await ring.say(cloud, 'geo booth join', invitations[1].command);
-    await ring.say(lyon, 'geo booth join', invitations[0].command);
+    await ring.say(cloud, 'geo join', invitations[1].command);
+    await ring.say(lyon, 'geo join', invitations[0].command);
     expect(await ring.apply(lyon)).toMatchObject({
       isChanged: true,
       findings: [],
@@ -75,11 +75,11 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
   });
 
   test('another run changes nothing, also after a move or a revoke', SLOW, async () => {
-    for (const line of ['true', 'geo move web lyon', 'geo booth ticket revoke web -w']) {
+    for (const line of ['true', 'geo move web lyon', 'geo revoke web -w']) {
       await ring.say(paris, line);
       expect(await ring.apply(paris)).toMatchObject({ isChanged: false, changes: [] });
     }
-    await ring.say(paris, 'geo booth ticket grant web -w');
+    await ring.say(paris, 'geo grant web -w');
     await ring.untilProtected(paris, 'paris');
   });
 
@@ -216,11 +216,7 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
     expect((await ring.diff(lyon, 2)).codes).toEqual(['host-offline']);
     await ring.until(lyon, 'geo status | grep "up at lyon"');
     const before = await service(lyon);
-    await ring.say(
-      paris,
-      'geo booth join',
-      await ring.say(lyon, 'geo booth invite 192.168.11.100'),
-    );
+    await ring.say(paris, 'geo join', await ring.say(lyon, 'geo invite 192.168.11.100'));
     expect((await ring.apply(paris)).services).toMatchObject([{ level: 'protected' }]);
     expect([await service(paris), await service(lyon)]).toEqual(['', before]);
     expect((await ring.apply(lyon)).isChanged).toBe(false);

@@ -172,11 +172,7 @@ describeWith([...labNeeds, 'postgresql', 's3-store'], 'the example with PostgreS
     await ring.wipe(paris);
     await hosts.nextCommit(lyon);
     await ring.say(paris, 'pg_createcluster $(ls /usr/lib/postgresql | tail -n 1) main --start');
-    await ring.say(
-      paris,
-      'geo booth join',
-      await ring.say(lyon, 'geo booth invite 192.168.11.100'),
-    );
+    await ring.say(paris, 'geo join', await ring.say(lyon, 'geo invite 192.168.11.100'));
     await ring.say(paris, 'grep aws_access_key_id /etc/booth/booth.witness');
     expect((await ring.apply(paris, '--replace-data')).services).toMatchObject([
       { level: 'protected' },

@@ -19,10 +19,10 @@ describeWith(labNeeds, 'an arbitrator', () => {
   const admit = async (inviter, host) =>
     ring.say(
       host,
-      'geo booth join',
+      'geo join',
       await ring.say(
         inviter,
-        `geo booth invite ${host === cloud ? '--vote-only' : ''} ${chapterAddresses[host]}`,
+        `geo invite ${host === cloud ? '--vote-only' : ''} ${chapterAddresses[host]}`,
       ),
     );
   const status = (site, token, path) =>
@@ -82,7 +82,7 @@ describeWith(labNeeds, 'an arbitrator', () => {
 
   test('gets no password with its invitation, and a site cannot be limited', SLOW, async () => {
     await setUp(paris);
-    const invitation = await ring.say(paris, 'geo booth invite --vote-only 192.168.99.100');
+    const invitation = await ring.say(paris, 'geo invite --vote-only 192.168.99.100');
     expect(
       await status(paris, invitation.split('.').slice(-2).join('.'), '/tickets/db/postgres'),
     ).toBe('403');

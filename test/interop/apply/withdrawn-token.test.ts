@@ -10,11 +10,7 @@ describeWith(labNeeds, 'a ring of three sites', () => {
   let ring: ReturnType<typeof operate<(typeof hostNames)[number]>>;
   const [first, second, third] = [paris, lyon, cloud].map((host) => chapterAddresses[host]);
   const admit = async (host) =>
-    ring.say(
-      host,
-      'geo booth join',
-      await ring.say(paris, `geo booth invite ${chapterAddresses[host]}`),
-    );
+    ring.say(host, 'geo join', await ring.say(paris, `geo invite ${chapterAddresses[host]}`));
   const hasAccess = async () => (await hosts.run(cloud, `geo booth config ${second}`)).code === 0;
   const knownHosts = () => ring.say(cloud, 'cat /var/lib/geobooth/known-hosts.json');
   /** What `geo apply` of release 0.6.0 asks of each site. */
@@ -45,7 +41,7 @@ describeWith(labNeeds, 'a ring of three sites', () => {
     const { tokens } = JSON.parse(await ring.say(lyon, 'geo token list --output-format json'));
     await ring.say(lyon, `geo token delete ${tokens.find(({ user }) => user === third).id}`);
     await hosts.run(cloud, 'geo export');
-    expect(await completeTrust(cloud)).toContain(`geo booth invite ${third}`);
+    expect(await completeTrust(cloud)).toContain(`geo invite ${third}`);
     // Now only the host that has deleted the token knows of it.
     await ring.say(cloud, `geo host deauth ${second}`);
     await ring.say(lyon, `geo host deauth ${third}`);

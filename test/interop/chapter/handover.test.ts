@@ -35,14 +35,14 @@ describeWith(needs, 'a handover as operators see it', () => {
     const times = `expire=20 timeout=1 retries=3 acquire-after=${String(ACQUIRE_AFTER_S)}`;
     await done(one, `geo booth setup ${members} tickets db ${times}`);
     for (const host of [two, arbitrator]) {
-      const invitation = await done(one, `geo booth invite ${host}`);
-      await done(host, 'geo booth join', invitation.trim().split(' ').at(-1));
+      const invitation = await done(one, `geo invite ${host}`);
+      await done(host, 'geo join', invitation.trim().split(' ').at(-1));
     }
     for (const host of [one, two]) {
       await done(host, 'geo resource create svc ocf:geobooth:dummy --disabled');
       await done(host, 'geo constraint ticket add db svc && geo resource enable svc');
     }
-    await done(one, 'geo booth ticket grant db -w');
+    await done(one, 'geo grant db -w');
     await says(two, 'geo status', /^db up at cluster1-node1/);
   }, STORY_MS);
   afterAll(() => hosts.dispose(), STORY_MS);
@@ -54,7 +54,7 @@ describeWith(needs, 'a handover as operators see it', () => {
     await done(two, 'nft flush ruleset');
     await says(two, 'geo status', /^db up at cluster1-node1/);
     for (const host of hostNames) {
-      const history = await done(host, 'geo booth history db --output-format json');
+      const history = await done(host, 'geo history db --output-format json');
       expect(history.match(/"event": ?"(?:grant|loss)"/g), history).toHaveLength(1);
     }
     expect(await done(one, 'geo booth ticket term db')).toBe(token);
@@ -78,12 +78,12 @@ describeWith(needs, 'a handover as operators see it', () => {
     await done(one, 'rm /etc/systemd/system/multi-user.target.wants/booth@booth.service');
     await hosts.cutPower(one);
     for (const host of [two, arbitrator]) {
-      await says(host, 'geo booth history db', /cluster1-node1.* by expiry/);
+      await says(host, 'geo history db', /cluster1-node1.* by expiry/);
       await says(host, firstLine, /^db unknown: automatic failover is paused/);
-      await says(host, 'geo status', /geo booth ticket grant db cluster2-node1 --force/);
+      await says(host, 'geo status', /geo grant db cluster2-node1 --force/);
     }
-    await says(two, 'geo booth ticket grant db -w', /maintenance mode.*--force/);
-    await done(two, 'geo booth ticket grant db 192.168.22.100 --force -w');
+    await says(two, 'geo grant db -w', /maintenance mode.*--force/);
+    await done(two, 'geo grant db 192.168.22.100 --force -w');
     await says(two, 'geo status', /^db up at cluster2-node1/);
   });
 
@@ -92,7 +92,7 @@ describeWith(needs, 'a handover as operators see it', () => {
     await done(one, `${NEW_BOOT_ID} && geo booth start`);
     await says(one, 'geo booth ticket explain db', /up at cluster2-node1/);
     await done(one, 'geo property set maintenance-mode=false');
-    const move = 'geo booth ticket move db 192.168.11.100';
+    const move = 'geo move db 192.168.11.100';
     const plan = await says(two, `${move} --dry-run`, /nothing prevents the move/);
     expect(plan).not.toContain('acquire-after');
     const moved = await done(two, `${move} --output-format json`);

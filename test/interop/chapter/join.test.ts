@@ -1,5 +1,5 @@
 /**
- * `geo booth join` between real hosts, when it cannot succeed and when it is killed: every obstacle has its own code, and
+ * `geo join` between real hosts, when it cannot succeed and when it is killed: every obstacle has its own code, and
  * nothing is left of a join that failed.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -35,7 +35,7 @@ describeWith(needs, 'a host that joins', () => {
   }
   /** The codes of the errors of a join; empty: it succeeded. */
   async function join(text: string, before = ''): Promise<readonly string[]> {
-    const line = `${before} geo booth join --output-format json`;
+    const line = `${before} geo join --output-format json`;
     const { stdout, stderr } = await hosts.run(joiner, line, text);
     const { findings } = JSON.parse(stdout) as { findings: { code: string }[] };
     expect(stderr).not.toContain(text.split('.').at(-1));
@@ -50,7 +50,7 @@ describeWith(needs, 'a host that joins', () => {
       throw new Error(left);
     });
   const invite = async (): Promise<void> => {
-    const lines = await done(inviter, `geo booth invite ${joiner} arbitrator-node`);
+    const lines = await done(inviter, `geo invite ${joiner} arbitrator-node`);
     [invitation = '', other = ''] = lines.split('\n').map((line) => line.split(' ').at(-1) ?? '');
   };
 
@@ -106,7 +106,7 @@ describeWith(needs, 'a host that joins', () => {
       const killWhen = (condition: string): Promise<string> =>
         done(
           joiner,
-          `geo booth join ${invitation} & until ${condition}; do sleep 0.01; done; kill -9 $! || true`,
+          `geo join ${invitation} & until ${condition}; do sleep 0.01; done; kill -9 $! || true`,
         );
       await killWhen('[ -e /etc/booth/booth.conf.joining ]');
       await killWhen('[ -e /etc/booth/booth.conf ]');
@@ -132,7 +132,7 @@ describeWith(needs, 'a host that joins', () => {
         const found = await traces();
         return found.includes('/known-members.json') && found.includes('/ring-id') && found;
       });
-      const again = await done(joiner, 'geo booth join --output-format json', invitation);
+      const again = await done(joiner, 'geo join --output-format json', invitation);
       expect(JSON.parse(again)).toEqual({ changes: [], findings: [] });
       expect(await traces()).toBe(before);
     },
@@ -184,7 +184,7 @@ describeWith([...needs, 'pacemaker'], 'a site whose cluster brings up its addres
 
       const members = 'sites 192.168.11.100 192.168.22.100 arbitrators 192.168.99.100';
       await done(inviter, `geo booth setup ${members} tickets db expire=60 timeout=5 retries=3`);
-      const invite = 'geo booth invite arbitrator-node';
+      const invite = 'geo invite arbitrator-node';
       expect((await made.run(inviter, invite)).stderr).toContain('run "geo host serve" first');
       made.startUnits(inviter);
       const patience = { timeoutMs: 60_000, everyMs: 1000 };
@@ -193,7 +193,7 @@ describeWith([...needs, 'pacemaker'], 'a site whose cluster brings up its addres
         return code === 0 && stdout;
       };
       const invitation = await waitUntil('an invitation', invited, patience);
-      await done('arbitrator-node', 'geo booth join', invitation);
+      await done('arbitrator-node', 'geo join', invitation);
       await done(inviter, 'geo booth create ip 192.168.11.100 --wait=60');
       await done('arbitrator-node', 'geo booth config 192.168.11.100');
       const isHeard = async (): Promise<boolean> =>

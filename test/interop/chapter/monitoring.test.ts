@@ -96,10 +96,10 @@ describeWith(needs, 'a ring that Prometheus watches', () => {
     }
     const members = 'sites 192.168.11.100 192.168.22.100 arbitrators 192.168.99.100';
     await done(first, `geo booth setup ${members} tickets db expire=20 timeout=1 retries=3`);
-    const invitations = (await done(first, `geo booth invite ${others.join(' ')}`)).trim();
+    const invitations = (await done(first, `geo invite ${others.join(' ')}`)).trim();
     for (const [index, line] of invitations.split('\n').entries())
       await done(others[index] ?? first, line);
-    await done(first, 'geo booth ticket grant db');
+    await done(first, 'geo grant db');
   }, STORY_MS);
   afterAll(() => hosts.dispose(), STORY_MS);
 

@@ -32,7 +32,7 @@ export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
       for (const { host, command } of lines) {
         const input = command.endsWith('booth join') ? invitations.shift() : '';
         const { code, stdout, stderr } = await hosts.run(host, sudo + command, input);
-        const printed = stdout.match(/^sudo geo booth join .*/gm) ?? [];
+        const printed = stdout.match(/^sudo geo join .*/gm) ?? [];
         const expected = command.includes('geo diff')
           ? 1
           : command.includes('geo apply') && printed.length > 0
@@ -59,7 +59,7 @@ export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
       waitUntil(
         'site 1 to be ready for the ticket',
         async () => {
-          const trial = 'geo booth ticket move apacheticket 192.168.11.100 --dry-run';
+          const trial = 'geo move apacheticket 192.168.11.100 --dry-run';
           return (await hosts.run(host, trial)).code === 0;
         },
         patience,

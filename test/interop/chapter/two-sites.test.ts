@@ -8,7 +8,7 @@ import { twoSites, unitFile, type TypedLine } from './typed-pages.ts';
 const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 const [one, two] = sites;
 const [setUp = [], takeOver = [], repair = []] = twoSites;
-const REVOKE = 'geo booth ticket revoke apacheticket cluster1-node1';
+const REVOKE = 'geo revoke apacheticket cluster1-node1';
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build'] as const;
 const STORY_MS = 300_000;
 
@@ -55,9 +55,9 @@ describeWith(needs, 'two sites without an arbitrator', () => {
       expect(status).not.toMatch(/are needed|neither take/);
       await type(takeOver);
       await says(two, 'geo status', /^apacheticket up at cluster2-node1/);
-      await type([{ host: two, command: 'geo booth ticket revoke apacheticket' }]);
+      await type([{ host: two, command: 'geo revoke apacheticket' }]);
       await says(two, 'geo resource status', /Stopped/);
-      await type([{ host: two, command: 'geo booth ticket grant apacheticket' }]);
+      await type([{ host: two, command: 'geo grant apacheticket' }]);
       await says(two, 'geo status', /^apacheticket up at cluster2-node1/);
     },
   );
@@ -72,18 +72,14 @@ describeWith(needs, 'two sites without an arbitrator', () => {
           await says(host, line, new RegExp(`HELD TWICE.*${REVOKE}`));
         await says(
           host,
-          'geo booth ticket move apacheticket --dry-run',
+          'geo move apacheticket --dry-run',
           /held twice.*ticket revoke apacheticket/,
         );
         await says(host, 'booth list', /granted to multiple sites.*Revoke the ticket/);
         await says(host, 'geo metrics', /standing="held-twice"\} 1/);
-        await says(
-          host,
-          'geo booth history apacheticket',
-          /must stop: geo booth ticket revoke apacheticket/,
-        );
+        await says(host, 'geo history apacheticket', /must stop: geo revoke apacheticket/);
       }
-      expect(hosts.logs(one)).toContain('must stop: geo booth ticket revoke apacheticket');
+      expect(hosts.logs(one)).toContain('must stop: geo revoke apacheticket');
     },
   );
 

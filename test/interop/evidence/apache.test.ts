@@ -17,7 +17,7 @@ testWith(
 geo resource create files Filesystem device=/var/volume directory=/var/web fstype=none options=bind op stop timeout=4s --group web --disabled
 geo resource create address IPaddr2 ip=192.168.11.200 cidr_netmask=24 op stop timeout=4s --group web
 geo resource create website apache configfile=/var/web/apache2.conf op stop timeout=7s --group web
-geo constraint ticket add db web; geo resource enable files; geo booth ticket grant db -w`,
+geo constraint ticket add db web; geo resource enable files; geo grant db -w`,
     );
 
     const exported = await hosts.say(
@@ -53,10 +53,10 @@ geo constraint ticket add db web; geo resource enable files; geo booth ticket gr
       'may run at both sites',
     );
 
-    await hosts.say(two, 'geo booth site standby');
+    await hosts.say(two, 'geo standby');
     expect(await hosts.say(one, 'geo status')).toContain('UNPROTECTED');
     expect(await exitOf(hosts, one, 'geo booth stop --hand-over')).toMatchObject({ code: 1 });
-    await hosts.say(two, 'geo booth site unstandby');
+    await hosts.say(two, 'geo unstandby');
     await hosts.say(one, 'geo booth stop --hand-over');
     await hosts.say(
       arbitrator,
@@ -85,7 +85,7 @@ testWith(
         site,
         `printf '#!/bin/sh\\r\\n' >/var/handler; geo resource create website apache configfile=/etc/apache2/apache2.conf op stop timeout=15s --ticket db`,
       );
-    const grant = `geo booth ticket grant db ${one} -w`;
+    const grant = `geo grant db ${one} -w`;
     expect((await exitOf(hosts, one, grant)).text).toContain('chmod +x /var/handler');
     await hosts.say(one, 'chmod +x /var/handler');
     expect((await exitOf(hosts, arbitrator, grant)).text).toContain('Windows line endings');

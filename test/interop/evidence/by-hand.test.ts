@@ -12,7 +12,7 @@ testWith(
     await hosts.say(
       one,
       `set -e; geo resource create svc ocf:geobooth:dummy state=/run/svc op stop timeout=5s --disabled
-geo constraint ticket add db svc loss-policy=freeze; geo resource enable svc; geo booth ticket grant db -w`,
+geo constraint ticket add db svc loss-policy=freeze; geo resource enable svc; geo grant db -w`,
     );
     await hosts.say(two, await hosts.say(one, 'geo resource config --output-format cmd'));
     await untilProtected(hosts, one);

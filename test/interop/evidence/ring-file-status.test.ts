@@ -51,9 +51,9 @@ describeWith([...labNeeds], 'the status of a ring with a file', () => {
   test('the first setup leads to the joins, and then to geo apply', SLOW, async () => {
     ring.save(text);
     const { invitations } = await ring.apply(paris, '', 4);
-    await eventually(paris, 'geo status').toContain('geo booth join');
+    await eventually(paris, 'geo status').toContain('geo join');
     for (const [index, host] of [lyon, cloud].entries())
-      await ring.say(host, 'geo booth join', invitations[index].invitation);
+      await ring.say(host, 'geo join', invitations[index].invitation);
     await eventually(lyon, 'geo status').toMatch(/on \S+: geo apply FILE/);
     expect(await output(paris, 'geo status')).not.toContain('geo constraint');
     await ring.apply(paris);
@@ -116,7 +116,7 @@ describeWith([...labNeeds], 'the status of a ring with a file', () => {
   test('a site that has only joined says how it becomes a member', SLOW, async () => {
     ring.save(text.replace('arbitrators:', '  nice: 192.168.44.100\narbitrators:'));
     const { invitations } = await ring.apply(paris, '', 4);
-    await ring.say('nice', 'geo booth join', invitations[0].invitation);
+    await ring.say('nice', 'geo join', invitations[0].invitation);
     const status = await output('nice', 'geo status');
     expect(status).toContain('the next geo apply makes it one');
     expect(status).not.toContain('DOES NOT ANSWER');

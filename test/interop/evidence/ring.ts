@@ -49,7 +49,7 @@ echo out of widgets >&2; exit 3\n`,
       site,
       `geo resource create svc ocf:geobooth:command command='sh ${folder}/service' ${settings} --ticket db`,
     );
-  await hosts.say(one, 'geo booth ticket grant db -w');
+  await hosts.say(one, 'geo grant db -w');
   await untilProtected(hosts, one);
 }
 

@@ -79,8 +79,8 @@ testWith(
     await hosts.restorePower(arbitrator);
     await hosts.say(
       arbitrator,
-      'geo booth join',
-      invitationIn(await hosts.say(two, `geo booth invite ${arbitrator}`)),
+      'geo join',
+      invitationIn(await hosts.say(two, `geo invite ${arbitrator}`)),
     );
 
     const replaced = exitOf(
@@ -91,7 +91,7 @@ testWith(
     hosts.write('client', 'etc-systemd-system/booth@.service', unitFile('booth@.service'));
     await hosts.say(
       'client',
-      'geo booth join',
+      'geo join',
       invitationIn(await untilSaid(hosts, two, 'cat /run/said', /geobooth1/)),
     );
     expect(await replaced).toMatchObject({ code: 0 });
@@ -161,9 +161,7 @@ for (const winner of [one, two])
 
       await hosts.say(
         two,
-        winner === one
-          ? `geo booth ticket revoke db ${two}`
-          : `geo booth ticket revoke db ${one} && ${ALONE}`,
+        winner === one ? `geo revoke db ${two}` : `geo revoke db ${one} && ${ALONE}`,
       );
       await untilProtected(hosts, winner);
       for (const site of [one, two])

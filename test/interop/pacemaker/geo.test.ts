@@ -231,9 +231,7 @@ describeWith(needs, 'the nodes of a Pacemaker cluster', () => {
     );
     expect(await alpha.exec('pcs', addressed, { timeoutMs: 90_000 })).toMatchObject({ code: 0 });
     // As in Red Hat's chapter: pcs trusts the nodes, and geo trusts nobody.
-    expect(await geo('alpha', `booth sync ${known}`)).toMatch(
-      /beta: Succeeded[^]*geo booth invite/,
-    );
+    expect(await geo('alpha', `booth sync ${known}`)).toMatch(/beta: Succeeded[^]*geo invite/);
     expect(await beta.exec('rm', ['/etc/booth/booth.conf', '/etc/booth/booth.key'])).toMatchObject({
       code: 0,
     });

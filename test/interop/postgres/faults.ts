@@ -142,7 +142,7 @@ export const faults: Readonly<Record<string, Fault>> = {
         `(?:no site holds it|no holder is known)[^;]*; no failover, because ${standby} is behind`,
       ),
     );
-    const { code, stderr } = await hosts.run(standby, 'geo booth ticket grant db -w');
+    const { code, stderr } = await hosts.run(standby, 'geo grant db -w');
     expect(stderr.replaceAll(/\s+/g, ' ')).toContain('the copy of the data at that site is behind');
     expect(code).toBe(1);
     await heal(hosts, standby);

@@ -195,7 +195,7 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
     await untilStatus(hosts, one, /is not promoted: the collation/);
     await waitUntil('the standby', () => hosts.sql(one, 'select 1'), PATIENCE);
     expect(await hosts.sql(one, 'select pg_is_in_recovery()')).toBe('t');
-    await hosts.say(one, `geo booth ticket grant db ${one} --force`);
+    await hosts.say(one, `geo grant db ${one} --force`);
     await untilStatus(hosts, one, /^db up at cluster1/);
     expect(await hosts.sql(one, 'select pg_is_in_recovery()')).toBe('f');
   });

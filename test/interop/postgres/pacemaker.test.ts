@@ -144,7 +144,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
     );
     const join = await waitUntil(
       'the join command',
-      () => hosts.say(one, "grep -o 'geo booth join .*' /run/said"),
+      () => hosts.say(one, "grep -o 'geo join .*' /run/said"),
       PATIENCE,
     );
     await hosts.say(NEW_ARBITRATOR, join);

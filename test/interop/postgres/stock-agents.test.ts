@@ -28,7 +28,7 @@ describeWith(needs, 'agents at an embedded site', () => {
     if (OTHER_AGENTS !== undefined) await say(`mount --bind ${OTHER_AGENTS} /usr/lib/ocf`);
     await installDebianClusters(hosts);
     await setUpRing(hosts, 'expire=600');
-    await say('geo booth ticket grant db -w');
+    await say('geo grant db -w');
   }, STORY.timeout);
   afterAll(() => hosts.dispose(), STORY.timeout);
 

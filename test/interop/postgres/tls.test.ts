@@ -276,7 +276,7 @@ for (const { name, more, etc, data, create, start } of layouts)
           `set -o pipefail; geo booth member add site ${addresses[third]} 2>&1 | tee /run/adding`,
         ),
         waitUntil('the invitation', () => hosts.say(two, `${invitation} -m 1`), PATIENCE).then(
-          (text) => hosts.say(third, 'geo booth join', text),
+          (text) => hosts.say(third, 'geo join', text),
         ),
       ]);
       await hosts.cutPower(one);

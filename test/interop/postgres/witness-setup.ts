@@ -10,8 +10,8 @@ export async function setUpWithWitness(hosts: DatabaseHosts): Promise<HostedStor
     first,
     `geo booth setup sites ${addresses[first]} ${addresses[second]} tickets ${ticket}`,
   );
-  const invitation = await hosts.say(first, `geo booth invite ${addresses[second]} 2>/dev/null`);
-  await hosts.say(second, 'geo booth join', invitation.split(' ').at(-1));
+  const invitation = await hosts.say(first, `geo invite ${addresses[second]} 2>/dev/null`);
+  await hosts.say(second, 'geo join', invitation.split(' ').at(-1));
   await hosts.say(
     first,
     `geo booth witness add ${STORE_URL}/db --credentials ${store.credentials}`,

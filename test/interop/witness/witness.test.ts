@@ -277,7 +277,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
         () => /geobooth1\.\S+/.exec(readFileSync(log, 'utf8'))?.[0],
         PATIENCE,
       );
-      await say(STORE_HOST, 'geo booth join', invitation);
+      await say(STORE_HOST, 'geo join', invitation);
       await replaced;
       expect(await output(standby(), 'ls /etc/booth')).not.toContain('witness');
       await say(

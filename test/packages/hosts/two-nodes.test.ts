@@ -162,11 +162,11 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
       await on(a1, 'pcs cluster cib >/srv/old.xml');
       const token = (await on(passive, 'geo token create')).trim();
       await on(b2, `echo ${token} | geo host auth ${SITE_1}`);
-      await on(passive, 'geo booth drill apacheticket --at "$(date -d tomorrow +%FT%R)"');
+      await on(passive, 'geo drill apacheticket --at "$(date -d tomorrow +%FT%R)"');
       const expectSameSite = async (): Promise<void> => {
         await expectHome();
         await on(b2, `geo status --node ${SITE_1}`);
-        expect(await on(a1, 'geo booth drill')).toContain('apacheticket');
+        expect(await on(a1, 'geo drill')).toContain('apacheticket');
       };
       await on(passive, `pcs node standby ${active} --wait=120 && pcs node unstandby ${active}`);
       await expectSameSite();
@@ -236,7 +236,7 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
       const before = await elections();
       expect(before, 'the standby of a node has caused one').toBeGreaterThan(0);
       const { passive } = await nodes();
-      await on(passive, 'geo booth drill apacheticket --cancel');
+      await on(passive, 'geo drill apacheticket --cancel');
       await on(passive, 'geo move apacheticket cluster2 --timeout 30');
       expect(await starts(b1, b2)).toBe(1);
       await on(passive, 'geo move apacheticket cluster1 --timeout 30');
@@ -252,13 +252,10 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
       for (const name of [a1, a2, b1, b2] as const)
         await on(name, 'systemctl enable --now geobooth-host');
       const { active, passive } = await nodes();
-      await on(
-        b1,
-        (await on(active, `geo booth invite ${SITE_2} 2>/dev/null`)).replace('sudo ', ''),
-      );
+      await on(b1, (await on(active, `geo invite ${SITE_2} 2>/dev/null`)).replace('sudo ', ''));
       await on(
         arbitrator,
-        (await on(active, 'geo booth invite --vote-only 192.168.99.100 2>/dev/null')).replace(
+        (await on(active, 'geo invite --vote-only 192.168.99.100 2>/dev/null')).replace(
           'sudo ',
           '',
         ),

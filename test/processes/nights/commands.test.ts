@@ -61,7 +61,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of commands', () => {
     const refused = await ask(1, `booth ticket grant ${TICKET} ${two}`);
     expect(refused).toMatchObject({ code: 1, stdout: '' });
     expect(refused.stderr).toContain(`already granted to ${one}; to move it: `);
-    expect(refused.stderr).toContain(`geo booth ticket move ${TICKET} ${two}`);
+    expect(refused.stderr).toContain(`geo move ${TICKET} ${two}`);
   });
 
   test('who stops something is told what stops, and how long that may take', async () => {

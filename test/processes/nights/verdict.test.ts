@@ -81,7 +81,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
     const agent = join(dead.ring.folder, 'site-2', 'ocf', 'resource.d', 'test', 'ledger');
     const works = readFileSync(agent, 'utf8');
     writeFileSync(agent, brokenAgent);
-    const command = `geo booth ticket move ${TICKET} ${address(1)}`;
+    const command = `geo move ${TICKET} ${address(1)}`;
     await untilVerdict(dead.ring, 3, /^DOWN .* can take it/);
     const { list, history, move, ...told } = await askSurfaces(dead.ring, 3);
     expect(history.text).toContain(address(2));

@@ -74,7 +74,7 @@ test('takes screenshots of the web page in six states', async () => {
   const first = await pageAt('site-1');
   const state = (page: Page, word: string) =>
     page.locator('.ticket .state', { hasText: word }).waitFor(LONG);
-  await first.getByText('geo booth ticket grant').waitFor(LONG);
+  await first.getByText('geo grant').waitFor(LONG);
   await take(first, '1-first-start');
 
   await runClient(ring, 'geo', [

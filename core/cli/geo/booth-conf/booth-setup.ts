@@ -73,7 +73,7 @@ async function tellNext({ flags }: Call, terminal: Terminal): Promise<void> {
     const others = members
       .filter((member) => member !== own && member.role === role)
       .map(({ address }) => address.text);
-    const line = `sudo geo booth invite${ringWords(flags)}${role === 'site' ? '' : ' --vote-only'} ${others.join(' ')}`;
+    const line = `sudo geo invite${ringWords(flags)}${role === 'site' ? '' : ' --vote-only'} ${others.join(' ')}`;
     if (others.length > 0) tell(terminal, 'info', `next, on this host: ${line}`);
   }
 }

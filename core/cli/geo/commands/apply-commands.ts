@@ -17,7 +17,7 @@ export const applyCommands: readonly Command[] = [
   {
     name: 'apply',
     takes: '<file>',
-    does: 'make all sites match a YAML or JSON file, or create the ring; --force: even if that interrupts a service',
+    does: 'create or change the ring from a YAML or JSON file; makes all sites match it; --force: even if that interrupts a service',
     flags: [...flags, '--dry-run', '--force', '--prune', '--replace-data'],
     example: 'apply ring.yaml',
     run: async (...call) => (await import('../ring-file/apply.ts')).applyFile(...call),
@@ -34,7 +34,7 @@ export const applyCommands: readonly Command[] = [
   {
     name: 'export',
     takes: '[<file>]',
-    does: 'describe the running ring as a file for "geo apply", and name what it leaves out',
+    does: 'describe the running ring as a file for "geo apply"; also names what the file omits',
     flags: [...flags, '--force'],
     example: 'export ring.yaml',
     run: async (...call) => (await import('../ring-file/export.ts')).exportFile(...call),

@@ -206,9 +206,9 @@ const daemonCommands: readonly Command[] = [
     run: async (...call) => (await import('../daemon/booth-health.ts')).boothHealth(...call),
   },
   {
-    name: 'booth history|history',
+    name: 'history|booth history',
     takes: '[<ticket>]',
-    does: 'print the history of tickets: when each site acquired or lost a ticket, who requested it, and why',
+    does: 'show what happened to each service, when and why; also who requested it',
     flags: [
       '--site',
       '--since',
@@ -221,7 +221,7 @@ const daemonCommands: readonly Command[] = [
       '--request-timeout',
     ],
     formats: ['text', 'json', 'csv'],
-    example: 'booth history ticket-a --since 7d --output-format csv',
+    example: 'history ticket-a --since 7d --output-format csv',
     run: async (...call) => (await import('../history/booth-history.ts')).boothHistory(...call),
   },
 ];

@@ -1,4 +1,4 @@
-/** Defines `geo booth invite` and `geo booth join`, by which a host becomes a member of a ring that is set up. */
+/** Defines `geo invite` and `geo join`, by which a host becomes a member of a ring that is set up. */
 import { ringFlags, type Command } from '../../terminal/command.ts';
 import type { FlagName } from '../../terminal/options.ts';
 
@@ -13,19 +13,19 @@ const flags: readonly FlagName[] = [
 
 export const joinCommands: readonly Command[] = [
   {
-    name: 'booth invite',
+    name: 'invite|booth invite',
     takes: '<member>...',
-    does: 'print the command that a member runs to join the ring, valid once and for 1 h; also starts the daemon of this host',
+    does: 'print the invitation that a host needs to join; it is valid once and for 1 h; also starts the daemon of this host',
     flags: [...flags, '--vote-only'],
-    example: 'booth invite 192.0.2.12 192.0.2.13',
+    example: 'invite 192.0.2.12 192.0.2.13',
     run: async (...call) => (await import('../join/invite.ts')).inviteMembers(...call),
   },
   {
-    name: 'booth join',
+    name: 'join|booth join',
     takes: '[<invitation>]',
-    does: 'join the ring as the invited member: check the clock and ports, fetch the configuration and key, and start the daemon; prompts for the invitation if none is given',
+    does: 'make this host a member, with an invitation; checks the clock and ports, fetches the configuration and key, and starts the daemon; prompts for the invitation if none is given',
     flags: [...flags, '--force'],
-    example: 'booth join',
+    example: 'join',
     run: async (...call) => (await import('../join/join.ts')).joinRing(...call),
   },
 ];

@@ -14,7 +14,7 @@ export const statusCommands: readonly Command[] = [
   {
     name: 'status',
     takes: '[<ticket>]',
-    does: 'show whether each service runs and would fail over, the ring, and the cluster of this host',
+    does: 'show whether each service runs and would fail over; also shows the members, the problems, and the resources of this site',
     flags: [...askFlags, '--node', '--known-hosts', '--full', '--check', '--watch', '-f'],
     example: 'status',
     run: async (call, terminal) => {
@@ -38,7 +38,7 @@ export const statusCommands: readonly Command[] = [
   {
     name: 'check',
     takes: '[<file>]',
-    does: 'check the configuration of this host, or a ring file without a ring',
+    does: 'check a ring file, or the configuration of this host; needs no running ring',
     flags: [...ringFlags, '--output-format'],
     example: 'check -c ./booth.conf',
     run: async (call, terminal) =>
@@ -49,7 +49,7 @@ export const statusCommands: readonly Command[] = [
   {
     name: 'doctor',
     takes: '',
-    does: 'check the files, daemon, members, clocks and tickets, and suggest fixes',
+    does: 'find faults in the setup, and suggest fixes; checks the files, daemon, members, clocks and tickets',
     flags: askFlags,
     example: 'doctor',
     run: async (...call) => (await import('../doctor/doctor.ts')).doctor(...call),
@@ -65,7 +65,7 @@ export const statusCommands: readonly Command[] = [
   {
     name: 'metrics',
     takes: '',
-    does: "print the metrics of this member, for Prometheus or the node exporter's textfile collector",
+    does: "print the metrics of this member; for Prometheus or the node exporter's textfile collector",
     flags: [...ringFlags, '--state-dir', '--request-timeout', '--output'],
     example: 'metrics --output /var/lib/prometheus/node-exporter/geobooth.prom',
     run: async (...call) => (await import('../status/metrics.ts')).printMetrics(...call),
@@ -92,7 +92,7 @@ export const statusCommands: readonly Command[] = [
   {
     name: 'simulate ring',
     takes: '',
-    does: 'show what the ring of a booth.conf does when it loses members, how long a failover takes, and which value of expire would be better',
+    does: 'show what a ring does when it loses members; also how long a failover takes, and which value of expire would be better',
     flags: [...ringFlags, '--stop', '--output-format', '--state-dir'],
     example: 'simulate ring --stop 90s',
     run: async (...call) => (await import('../simulate/simulate-ring.ts')).simulateRing(...call),

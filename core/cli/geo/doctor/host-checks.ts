@@ -126,7 +126,7 @@ export async function historyCheck(stateDir: string): Promise<Diagnosis> {
   const [fault, ...more] = whole.value.faults;
   if (fault === undefined) return good('history', `the history in ${stateDir} is intact`);
   const others = more.length === 0 ? '' : ` (and ${String(more.length)} more)`;
-  const remedy = 'compare with the other members: geo booth history --node NODE';
+  const remedy = 'compare with the other members: geo history --node NODE';
   return bad('history', 'warning', `${ofProblem('history', fault).message}${others}`, remedy);
 }
 

@@ -1,5 +1,5 @@
 /**
- * Runs `geo booth history`. The local history is read from the state directory, so that it is available
+ * Runs `geo history`. The local history is read from the state directory, so that it is available
  * when the daemon is down. A passive node asks the daemon of its site, and `--node` another member.
  */
 import { hostname } from 'node:os';

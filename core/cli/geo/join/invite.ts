@@ -1,4 +1,4 @@
-/** Runs `geo booth invite MEMBER...`, which prints the line that is typed on the host of a new member. */
+/** Runs `geo invite MEMBER...`, which prints the line that is typed on the host of a new member. */
 import { type Problem, err, hasErrors, type Result, problem } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { resolveHostName } from '../../../client/here/host-names.ts';
@@ -35,7 +35,12 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
   for (const member of members) {
     const made = await createInvitation(context, { member, self: self.value, isVoteOnly });
     if (!made.ok) return tellErrors(terminal, made.error);
-    const { command, expiresEpochMs } = made.value;
+    const { expiresEpochMs } = made.value;
+    // Scripts that run `geo booth invite` search its output for the same spelling.
+    const command = made.value.command.replace(
+      'join',
+      [...call.verb.slice(0, -1), 'join'].join(' '),
+    );
     invitations.push({ member: member.address.text, command, expiresEpochMs });
   }
   if (call.format === 'json') printJson(terminal, { invitations });

@@ -1,4 +1,4 @@
-/** Runs `geo booth join`, which makes this host the member that `geo booth invite` has invited on another one. */
+/** Runs `geo join`, which makes this host the member that `geo invite` has invited on another one. */
 import { readInvitation, type Invitation } from '../../../api/invitation.ts';
 import { problem, type Problem } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
@@ -47,7 +47,7 @@ async function joinWith(invitation: Invitation, call: Call, terminal: Terminal):
 
 const noInvitation = problem(
   'invitation-form',
-  'no invitation was given: "geo booth invite THIS_HOST" on a member of the ring prints it',
+  'no invitation was given: "geo invite THIS_HOST" on a member of the ring prints it',
 );
 
 const notReadable = (found: 'other-format' | null): Problem =>

@@ -2,7 +2,7 @@
 import { setByCluster } from '../../../cluster/cib/cluster-property.ts';
 import { splitAt, wordsBehind } from '../../terminal/options.ts';
 import { colocation, location, order, ticketTie } from './crmsh-constraints.ts';
-import { byPcs, type Instead, isName, isPair, noMatch, offer } from './offer.ts';
+import { byPcs, type Instead, isName, isPair, noMatch, offer, ticketCommand } from './offer.ts';
 import * as tools from './pacemaker-tools.ts';
 
 /** A command that takes the typed words as they are, if all of them fit. */
@@ -125,7 +125,7 @@ function siteTicket([typed = '', ticket = 'TICKET', more]: readonly string[]): s
   const verb = ticketVerbs.get(typed);
   return verb === undefined || more !== undefined
     ? noMatch('booth ticket')
-    : offer('booth ticket', verb, ticket);
+    : offer(ticketCommand(verb), ticket);
 }
 
 function maintenance([state, resource, more]: readonly string[]): string {
@@ -198,8 +198,8 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
     ', which creates a ring of sites; a site of one host creates its own CIB',
   ),
   'cluster geo_init': only('booth setup'),
-  'cluster geo_join': only('booth join INVITATION'),
-  'cluster geo_init_arbitrator': only('booth join INVITATION'),
+  'cluster geo_join': only('join INVITATION'),
+  'cluster geo_init_arbitrator': only('join INVITATION'),
   crm_mon: only('status'),
   crm_verify: tools.crmVerify,
   crm_simulate: tools.crmSimulate,

@@ -10,6 +10,9 @@ type Part = string | readonly string[] | undefined;
 export const offer = (start: string, ...parts: readonly Part[]): string =>
   `"${['geo', start, ...parts.flatMap((part) => part ?? []).map(shellWord)].join(' ')}"`;
 
+export const ticketCommand = (verb: string): string =>
+  verb === 'grant' || verb === 'revoke' ? verb : `booth ticket ${verb}`;
+
 /** A command that drops a typed word would change the cluster in a way that nobody asked for. */
 export const noMatch = (topic: string): string =>
   `read "geo help ${topic}": geo cannot translate these arguments exactly`;

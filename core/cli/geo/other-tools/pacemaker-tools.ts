@@ -1,6 +1,6 @@
 /** Translates the options of the tools of Pacemaker and rgmanager; an option that is not listed here gets no command. */
 import { parseArgs } from 'node:util';
-import { byPcs, type Instead, noMatch, offer } from './offer.ts';
+import { byPcs, type Instead, noMatch, offer, ticketCommand } from './offer.ts';
 
 /** Typed options by their long name; a switch has an empty value. */
 type Typed = ReadonlyMap<string, string>;
@@ -51,7 +51,7 @@ const on = (
 
 const ticketVerb = (option: string, verb: string): Form =>
   on(option, 't,ticket= f,force', (typed) =>
-    offer('booth ticket', verb, typed.get('ticket') ?? 'TICKET'),
+    offer(ticketCommand(verb), typed.get('ticket') ?? 'TICKET'),
   );
 
 export const crmTicket = tool(

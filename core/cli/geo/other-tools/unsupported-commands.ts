@@ -45,7 +45,7 @@ const insteadOf: Readonly<Record<string, string | Instead>> = {
   },
   'resource rsc': '"geo resource defaults update OPTION=VALUE"',
   'resource relocate':
-    'a site has one host; move a ticket with its resources to another site: "geo booth ticket move TICKET SITE"',
+    'a site has one host; move a ticket with its resources to another site: "geo move TICKET SITE"',
   'resource relations':
     '"geo constraint ref {}" shows constraints, "geo resource config" groups and clones',
   'resource bundle': 'run a container as a resource of agent ocf:heartbeat:podman',

@@ -85,6 +85,6 @@ const serviceFaults: readonly ReportedFinding['state'][] = [
 const isMovedAway = ({ ticket, next }: Tickets[number], of: ReportedFinding): boolean =>
   ticket === of.ticket &&
   serviceFaults.includes(of.state) &&
-  next?.command.startsWith('geo booth ticket move ') === true;
+  next?.command.startsWith('geo move ') === true;
 
 export const oneLine = (text: string): string => printable(text.replaceAll(/\s+/g, ' '));

@@ -53,7 +53,7 @@ function otherSite(root: XmlElement, id: string): string {
   if (tickets.length === 0) {
     return `it is tied to no ticket, so every site with this resource runs it; tie it to a ticket at every site ("geo constraint ticket add TICKET ${chain[0] ?? id}"), then move the ticket`;
   }
-  const moves = tickets.map((ticket) => `"geo booth ticket move ${ticket} SITE"`).join(', ');
+  const moves = tickets.map((ticket) => `"geo move ${ticket} SITE"`).join(', ');
   return `move its ticket, with all resources tied to the ticket: ${moves}`;
 }
 

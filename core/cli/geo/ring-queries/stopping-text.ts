@@ -28,7 +28,7 @@ export function stoppingText(
   const longestMs = Math.max(0, ...tickets.map((ticket) => longestStops[ticket] ?? 0));
   const names = active.map(({ id }) => id).join(', ');
   const verb = active.length === 1 ? 'stops' : 'stop';
-  const away = tickets.map((ticket) => `geo booth ticket move ${ticket}`).join('; ');
+  const away = tickets.map((ticket) => `geo move ${ticket}`).join('; ');
   return [
     `${names} ${verb} now${longestMs === 0 ? '' : `, within ${spanText(longestMs)}`}`,
     ...(away === ''

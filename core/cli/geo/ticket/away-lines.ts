@@ -26,6 +26,6 @@ export const awayTickets = (
 export function awayLines({ ticket, site, failback }: AwayTicket): string {
   const when =
     failback === 'manual' ? '' : '; it returns automatically unless an operator moved it';
-  const command = stepText({ member: null, command: `geo booth ticket move ${ticket} ${site}` });
+  const command = stepText({ member: null, command: `geo move ${ticket} ${site}` });
   return `${folded(`${ticket} is not at its preferred site ${site}${when}`, 2)}\n${foldedCommand(`  ${command}`, 4)}\n`;
 }

@@ -1,4 +1,4 @@
-/** Runs `geo booth drill`: a daemon rehearses the failover, and this command shows the progress. */
+/** Runs `geo drill`: a daemon rehearses the failover, and this command shows the progress. */
 import { OperationDocument } from '../../../api/documents.ts';
 import { DrillsDocument, type DrillRequest } from '../../../api/drill-documents.ts';
 import { presentStepText } from '../../../api/move-step-text.ts';
@@ -98,7 +98,7 @@ async function listDrills(call: Call, peer: ApiPeer, terminal: Terminal): Promis
     ...drills.map(drillLine),
     ...dates.map(({ ticket, nextEpochMs }) => `${ticket}: next drill ${minuteText(nextEpochMs)}`),
   ];
-  const none = 'no drill is planned; to rehearse a failover now: geo booth drill TICKET';
+  const none = 'no drill is planned; to rehearse a failover now: geo drill TICKET';
   printAnswerText(terminal, `${lines.length === 0 ? none : lines.join('\n')}\n`);
   return exitCode.success;
 }
@@ -107,7 +107,7 @@ function drillLine(drill: OperationDocument): string {
   const { ticket, from = '', site, state, startedEpochMs, message } = drill;
   const way = `${ticket}: drill from ${from} to ${site}`;
   if (state === 'planned') {
-    return `${way} begins ${minuteText(startedEpochMs)}; to cancel it: geo booth drill ${ticket} --cancel`;
+    return `${way} begins ${minuteText(startedEpochMs)}; to cancel it: geo drill ${ticket} --cancel`;
   }
   const doing = presentStepText(drill, Date.now());
   return `${way}, ${minuteText(startedEpochMs)}: ${message ?? doing ?? 'in progress'}`;
@@ -135,7 +135,7 @@ async function callOff(ticket: string, peer: ApiPeer, terminal: Terminal): Promi
   const told = await askApi(peer, { ...question, answer: OperationDocument });
   if (!told.ok) return tellErrors(terminal, told.error.problems);
   const isBegun = open.state === 'under-way';
-  const next = isBegun ? `: ${ticket} returns to its original site; see geo booth drill` : '';
+  const next = isBegun ? `: ${ticket} returns to its original site; see geo drill` : '';
   tell(terminal, 'info', `the drill of ${ticket} is cancelled${next}`);
   return exitCode.success;
 }

@@ -1,4 +1,4 @@
-/** Runs `geo booth ticket grant|revoke TICKET [SITE]`. */
+/** Runs `geo grant|revoke TICKET [SITE]`. */
 import { lossesOfForce } from '../../../client/forced-grant.ts';
 import type { ChangeReport } from '../../../client/change-request.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';

@@ -1,4 +1,4 @@
-/** Runs `geo booth ticket move` and `geo booth site drain`: a daemon moves the tickets, and this command shows the progress. */
+/** Runs `geo move` and `geo booth site drain`: a daemon moves the tickets, and this command shows the progress. */
 import { OperationDocument } from '../../../api/documents.ts';
 import { lossesOfMove } from '../../../ring/move/preparation.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';

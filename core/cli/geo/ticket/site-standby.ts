@@ -1,4 +1,4 @@
-/** Runs `geo booth site standby|unstandby`. A site in standby keeps its vote, but takes no ticket automatically. */
+/** Runs `geo standby|unstandby`. A site in standby keeps its vote, but takes no ticket automatically. */
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { setProperties } from '../../../cluster/cib/edit/property.ts';
@@ -15,7 +15,7 @@ export async function siteStandby(call: Call, terminal: Terminal): Promise<ExitC
   if (!moves.ok) return tellErrors(terminal, [moves.error]);
   const site = await change(call, terminal, true);
   if (site === null) return exitCode.failure;
-  const until = `geo booth site unstandby${ringWords(call.flags)}`;
+  const until = `geo unstandby${ringWords(call.flags)}`;
   const text = `${site} is in standby: it votes, but takes no ticket automatically until "${until}"`;
   tell(terminal, 'info', text);
   const exit = await drainSite({ ...call, words: [site] }, terminal);

@@ -101,7 +101,7 @@ function heldHere(call: Call, { root, isPacemaker }: CibSource, ticket: string):
   if (state === undefined || attribute(state, 'granted') !== 'true') return null;
   const ring = configuredTickets(call);
   if (!ring.ok || !ring.value.names.includes(ticket)) return null;
-  const message = `this site holds ticket "${ticket}", and the daemon would store it again: revoke it first with "geo booth ticket revoke ${ticket}"; if no daemon runs any more, use --force to override`;
+  const message = `this site holds ticket "${ticket}", and the daemon would store it again: revoke it first with "geo revoke ${ticket}"; if no daemon runs any more, use --force to override`;
   return problem('booth-ticket-operation-failed', message);
 }
 

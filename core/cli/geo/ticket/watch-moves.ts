@@ -97,7 +97,7 @@ export function watchMoves(peer: ApiPeer, terminal: Terminal): MoveWatch {
 }
 
 function unwatched({ ticket, from = '', site }: OperationDocument): Problem {
-  const message = `unknown whether the move of ${ticket} from ${from} to ${site} succeeded: see "geo status". If no site holds the ticket, the daemon that moves it returns it once it runs again; to grant it yourself: geo booth ticket grant ${ticket} SITE`;
+  const message = `unknown whether the move of ${ticket} from ${from} to ${site} succeeded: see "geo status". If no site holds the ticket, the daemon that moves it returns it once it runs again; to grant it yourself: geo grant ${ticket} SITE`;
   return problem(UNWATCHED, message);
 }
 

@@ -1,5 +1,5 @@
 /**
- * HTTP requests of a host that joins the ring with an invitation (`geo booth join`): it has its ports tried, exchanges
+ * HTTP requests of a host that joins the ring with an invitation (`geo join`): it has its ports tried, exchanges
  * lasting trust, and at last uses the invitation up. Each may be repeated.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify';
@@ -118,7 +118,7 @@ function addTrustRoutes(app: RoutedApp, world: HostWorld): void {
     handler: async (request, reply) => {
       const { body } = request;
       if (withdrawnIn(tokens.list()).includes(body.member) && body.isInvited !== true) {
-        const message = `an operator has deleted the token of ${body.member}, or had removed that member; to restore it, run on ${world.server}: geo booth invite ${body.member}`;
+        const message = `an operator has deleted the token of ${body.member}, or had removed that member; to restore it, run on ${world.server}: geo invite ${body.member}`;
         return refuse(reply, problem('token-withdrawn', message));
       }
       const isEarlier = ({ purpose, user }: TokenRecord): boolean =>

@@ -45,7 +45,7 @@ function choiceAtHolder(ticket: string, { others }: RingRecord, own: Wal): strin
   const loss =
     better === undefined
       ? `accept their loss here: geo postgres primary ${ticket} --restored`
-      : `accept the loss of the newest ones at ${better.address}, which has more than this site: geo booth ticket revoke ${ticket} && geo booth ticket grant ${ticket} ${better.address} --force`;
+      : `accept the loss of the newest ones at ${better.address}, which has more than this site: geo revoke ${ticket} && geo grant ${ticket} ${better.address} --force`;
   return `; bring back a site that has them, or ${loss}`;
 }
 

@@ -44,7 +44,7 @@ export function checkRestore(
     );
   if (holder !== null && holder !== self)
     throw new PostgresFailure(
-      `${holder} holds ticket "${ticket}"; restore the data there, or stop that site first: geo booth ticket revoke ${ticket} -w; geo booth ticket grant ${ticket} ${self} --force`,
+      `${holder} holds ticket "${ticket}"; restore the data there, or stop that site first: geo revoke ${ticket} -w; geo grant ${ticket} ${self} --force`,
       'postgres-wrong-site',
     );
 }

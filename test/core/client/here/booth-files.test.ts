@@ -57,7 +57,7 @@ describe('geo booth setup', () => {
   const invites = {
     ...silence,
     err: expect.stringMatching(
-      /^info: next, on this host: sudo geo booth invite -c \S+ring\.conf 192\.0\.2\.\d\ninfo: next.* --vote-only 192\.0\.2\.3\n$/,
+      /^info: next, on this host: sudo geo invite -c \S+ring\.conf 192\.0\.2\.\d\ninfo: next.* --vote-only 192\.0\.2\.3\n$/,
     ),
   };
 

@@ -61,7 +61,7 @@ test.each<[string, Partial<DurableTicket> | null, 'automatic' | 'manual', string
   const before = mode === 'manual' ? 'automatic' : 'manual';
   expect(found[0]?.message).toContain(`ticket db cannot change its mode to ${mode} yet: ${says}`);
   expect(found[0]?.message).toContain(
-    `set mode = ${before} again, start, revoke the ticket (geo booth ticket revoke db)`,
+    `set mode = ${before} again, start, revoke the ticket (geo revoke db)`,
   );
 });
 

@@ -207,7 +207,7 @@ describe('a drill', () => {
     never.refusals = 1000;
     expect(never.run()).toMatchObject({
       outcome: 'elsewhere',
-      message: expect.stringMatching(/still at B.*B is asleep.*geo booth ticket move t A/),
+      message: expect.stringMatching(/still at B.*B is asleep.*geo move t A/),
     });
   });
 

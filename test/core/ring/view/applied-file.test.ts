@@ -134,7 +134,7 @@ describe('a ticket without resources', () => {
     const unheard = { report: null, agoMs: null, isGeobooth: false, latest: unreachable };
     const ticket = { state: 'unknown', leader: null, term: 0, isHeldHere: false } as const;
     const first = statusOf({ ticket, members: { 1: joined, 2: unheard, 3: unheard } });
-    expect(first.next).toEqual({ member: two, command: 'geo booth join' });
+    expect(first.next).toEqual({ member: two, command: 'geo join' });
     const second = statusOf({ ticket, members: { 1: joined, 2: joined } });
     expect(second.next).toEqual({ member: one, command: 'geo apply FILE' });
     expect(JSON.stringify([first, second])).not.toContain('geo constraint');

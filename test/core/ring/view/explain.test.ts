@@ -130,7 +130,7 @@ const standingRows: Readonly<Record<Standing, readonly [KnowledgePlan, string]>>
         store(desk);
       }),
     },
-    'nobody holds db: it was revoked; to grant it again: geo booth ticket grant db SITE',
+    'nobody holds db: it was revoked; to grant it again: geo grant db SITE',
   ],
   'never-granted': [
     { ticket: shown(() => undefined) },
@@ -410,7 +410,7 @@ test('what to type next', () => {
   expect(explain({}).next).toBeNull();
   expect(explain(standingRows['never-granted'][0]).next).toEqual({
     member: null,
-    command: 'geo booth ticket grant db 192.0.2.11',
+    command: 'geo grant db 192.0.2.11',
   });
   // Somebody may have revoked it on purpose a moment ago.
   expect(explain(standingRows.revoked[0]).next).toBeNull();
@@ -421,9 +421,9 @@ test('what to type next', () => {
     );
     return explain({ ...standingRows['held-twice'][0], members }).next?.command;
   };
-  expect(revoked(1, 2)).toBe('geo booth ticket revoke db 192.0.2.11');
-  expect(revoked(3, 2)).toBe('geo booth ticket revoke db 192.0.2.12');
-  expect([revoked(2), revoked(2, 2)]).toEqual(Array(2).fill('geo booth ticket revoke db SITE'));
+  expect(revoked(1, 2)).toBe('geo revoke db 192.0.2.11');
+  expect(revoked(3, 2)).toBe('geo revoke db 192.0.2.12');
+  expect([revoked(2), revoked(2, 2)]).toEqual(Array(2).fill('geo revoke db SITE'));
 });
 
 test('while a revoked service still stops, how long a takeover would wait is not told', () => {

@@ -16,7 +16,7 @@ const site = (failures?: object, more: object = {}, ticket: object = {}) => ({
 });
 const ticketWith = (holder: object, standby: object) =>
   readiness(knowledgeOf({ members: { 1: holder, 2: standby } })).tickets[0];
-const move = { member: null, command: `geo booth ticket move ${TICKET} ${two}` };
+const move = { member: null, command: `geo move ${TICKET} ${two}` };
 
 describe('status', () => {
   test('names the failing monitor, and suggests a move to a healthy site', () => {

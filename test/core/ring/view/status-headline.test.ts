@@ -115,7 +115,7 @@ const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[]
     'the service does not start, and another site is ready',
     atSite1({ resources: failed, obstacles: [remedy] }),
     `DOWN at ${one}: web ${unable}; ${two} can take it`,
-    `geo booth ticket move db ${two}`,
+    `geo move db ${two}`,
   ],
   [
     'the service does not start, and no other site is ready',
@@ -127,7 +127,7 @@ const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[]
     'a part of the service does not start',
     atSite1({ resources: [ip, ...failed] }),
     `PARTLY DOWN at ${one}: web ${unable}; ${two} can take it`,
-    `geo booth ticket move db ${two}`,
+    `geo move db ${two}`,
   ],
   [
     'a stop has failed: a move would hang',
@@ -355,7 +355,7 @@ const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[]
     'nobody has ever granted it',
     { ticket: { ...unheld, state: 'unknown', term: 0 } },
     'nobody holds it: it has never been granted',
-    `geo booth ticket grant db ${one}`,
+    `geo grant db ${one}`,
   ],
 ];
 
@@ -366,7 +366,7 @@ test.each(rows)('%s', (_, plan, text, next) => {
   expect(member === null ? command : `on ${member}: ${command ?? ''}`).toBe(next);
 });
 
-const force = `geo booth ticket grant db ${one} --force`;
+const force = `geo grant db ${one} --force`;
 const pause = { site: two, cause: 'cannot-stop' } as const;
 const cannotStop = 'the cluster is in maintenance mode';
 const wayOut = `only if ${two} is lost and nothing runs there: ${force}`;

@@ -25,7 +25,7 @@ test('the return of the lost site is logged once, with the command that helps', 
   });
   expect(logged).toEqual([
     '',
-    `held-twice db: this manual ticket is held twice, by ${two} and ${one}; revoke it at the site that must stop: geo booth ticket revoke db ${two}`,
+    `held-twice db: this manual ticket is held twice, by ${two} and ${one}; revoke it at the site that must stop: geo revoke db ${two}`,
     ...['', '', ''],
     'held-once db: no longer held twice',
   ]);

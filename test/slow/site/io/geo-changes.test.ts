@@ -358,7 +358,7 @@ describe('geo and the running cluster', () => {
     await reach(opened, 'web started');
     expect(await line('booth ticket standby T')).toEqual({
       code: 0,
-      text: 'info: ticket "T" is in standby\ninfo: web stops now, within 10 s; to run it at another site: geo booth ticket move T\n',
+      text: 'info: ticket "T" is in standby\ninfo: web stops now, within 10 s; to run it at another site: geo move T\n',
     });
     expect(stored()).toMatch(/<ticket_state id="T" [^>]*standby="true"/);
     await reach(opened, 'web stopped');
@@ -386,7 +386,7 @@ describe('geo and the running cluster', () => {
     await reach(opened, 'web started');
     const held = await geo('booth', 'ticket', 'cleanup', '-c', ring);
     expect(held.code).toBe(1);
-    expect(held.text).toContain('revoke it first: geo booth ticket revoke T');
+    expect(held.text).toContain('revoke it first: geo revoke T');
     expect(stored()).not.toContain('standby="true"');
     // The ticket is not in the configuration of the next daemon, so nobody uses the stored state.
     await opened.stop({ stopResources: false });

@@ -177,9 +177,9 @@ async function moveOnFile(words: string): Promise<string> {
 
 describe('resource move', () => {
   test.each([
-    ['g1', /"geo booth ticket move T SITE"/],
-    ['s2-clone', /"geo booth ticket move T2 SITE"/],
-    ['s2 beta', /"geo booth ticket move T2 SITE"/],
+    ['g1', /"geo move T SITE"/],
+    ['s2-clone', /"geo move T2 SITE"/],
+    ['s2 beta', /"geo move T2 SITE"/],
     ['a', /tied to no ticket, .*"geo constraint ticket add TICKET a"/],
     ['nosuch', /resource "nosuch" does not exist/],
     ['', /expected a resource, and at most one node/],

@@ -201,7 +201,7 @@ test('a ticket that this site holds is not forgotten, unless somebody insists', 
   writeFileSync(at('ring.conf'), 'site = 192.0.2.1\nticket = "T"\n');
   const refused = await booth('ticket cleanup T');
   expect(refused.code).toBe(1);
-  expect(refused.err).toContain('revoke it first with "geo booth ticket revoke T"');
+  expect(refused.err).toContain('revoke it first with "geo revoke T"');
   expect(existsSync(at('calls'))).toBe(false);
   await booth('ticket cleanup T --force');
   expect(readFileSync(at('calls'), 'utf8')).toContain('--standby\n--cleanup\n');

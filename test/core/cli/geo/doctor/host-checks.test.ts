@@ -13,7 +13,7 @@ test('geo doctor tells of a history that was changed, and of none where there is
     expect(await historyCheck(folder.path)).toMatchObject({
       severity: 'warning',
       message: expect.stringContaining(folder.path),
-      next: expect.stringContaining('geo booth history --node'),
+      next: expect.stringContaining('geo history --node'),
     });
   } finally {
     await folder.remove();

@@ -20,7 +20,7 @@ test.each([
   [
     'resources of a ticket',
     [resource('ip', 'started', 't'), resource('db', 'promoted', 't')],
-    'ip, db stop now, within 40 s; to run them at another site: geo booth ticket move t',
+    'ip, db stop now, within 40 s; to run them at another site: geo move t',
   ],
 ])('%s', (_, resources, text) => {
   expect(stoppingText({ resources, longestStops: { t: 40_000 } }, () => true)).toBe(text);

@@ -48,7 +48,7 @@ const verdicts: readonly TicketVerdict[] = [
     state: 'down',
     weight: 'error',
     text: 'DOWN at 192.0.2.11: apache does not start (apache2ctl: not found); next: 192.0.2.12 (ready)',
-    next: { member: null, command: 'geo booth ticket move web 192.0.2.12' },
+    next: { member: null, command: 'geo move web 192.0.2.12' },
   },
   {
     ticket: 'db',
@@ -139,7 +139,7 @@ test('begins with what is so, why, and what to type; then members, then what run
   expect(renderStatus(status, plain)).toBe(`\
 web  DOWN at 192.0.2.11: apache does not start (apache2ctl: not found);
      next: 192.0.2.12 (ready)
-     on any member: geo booth ticket move web 192.0.2.12
+     on any member: geo move web 192.0.2.12
 db   up at 192.0.2.12 for 3 days; next: 192.0.2.11 (ready)
 
 Ring booth as 192.0.2.11 sees it: 2 of 3 members can vote: the loss of 1 more
@@ -160,7 +160,7 @@ Resources of this site:
 });
 
 test('a remedy at the holder is another way than the move that is suggested above it', () => {
-  const next = { member: null, command: 'geo booth ticket move db 192.0.2.13' };
+  const next = { member: null, command: 'geo move db 192.0.2.13' };
   const page = (holder: string): string => {
     const about = { standing: 'held' as const, summary: '', standbySites: [], next, holder };
     const tickets = [{ ticket: 'db', ...about }];
@@ -212,7 +212,7 @@ test('fits 80 columns, also with the longest names, and loses none', () => {
         ...one,
         ticket,
         text: one.text.replaceAll(/192\.0\.2\.\d+/g, address),
-        next: { member: address, command: `geo booth ticket move ${ticket} ${address}` },
+        next: { member: address, command: `geo move ${ticket} ${address}` },
       })),
       ring: { ...ring, server: address, peers: [peer(address, 'arbitrator')] },
       readiness: { ...readiness, peers: [known(address, false)] },
@@ -222,7 +222,7 @@ test('fits 80 columns, also with the longest names, and loses none', () => {
   );
   expect(page.split('\n').filter((line) => line.length > 80)).toEqual([]);
   for (const name of [ticket, address, resource]) expect(page).toContain(name);
-  expect(page).toContain(`geo booth ticket move \\\n`);
+  expect(page).toContain(`geo move \\\n`);
 });
 
 describe('what is wrong with this host', () => {

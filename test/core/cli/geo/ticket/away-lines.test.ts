@@ -8,9 +8,9 @@ const away = (failback: Failback, ticket: Parameters<typeof awayTickets>[1][numb
   awayTickets([{ ticket: 't', site: '10.0.0.1', failback }], [ticket]).map(awayLines);
 
 test('a ticket that is away is told with what brings it back', () => {
-  const command = '  on any member: geo booth ticket move t 10.0.0.1\n';
+  const command = '  on any member: geo move t 10.0.0.1\n';
   expect(away({ kind: 'manual' })).toEqual([`t is not at its preferred site 10.0.0.1\n${command}`]);
-  expect(away(automatic)[0]).toMatch(/returns automatically[^]*geo booth ticket move/);
+  expect(away(automatic)[0]).toMatch(/returns automatically[^]*geo move/);
 });
 
 test('not told: what may stay there, is at home, or nowhere', () => {
