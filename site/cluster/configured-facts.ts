@@ -15,6 +15,7 @@ import { isMonitor } from '../../core/cluster/scheduler/ticket-loss/stop-monitor
 import { agentText } from '../../core/cluster/transition/operation.ts';
 import type { ClusterTicketReport, Obstacle } from '../../core/ring/report/member-report.ts';
 import type { ClusterSnapshot } from './ticket-report.ts';
+import { replicationDoubts } from '../../core/cluster/scheduler/ticket-loss/replication.ts';
 
 export type ConfiguredFacts = Required<
   Pick<ClusterTicketReport, 'definitions' | 'warnings' | 'alsoStops' | 'hasFencing' | 'omitted'>
@@ -53,6 +54,7 @@ export function configuredFacts({
       warnings: [
         ...members.flatMap((one) => killWarning(cib, one)),
         ...active.flatMap(monitorNotice),
+        ...uncheckedReplication(cib, ticket),
       ],
       alsoStops: [
         ...new Set(active.flatMap(({ primitive }) => byId.get(primitive.id)?.tickets ?? [])),
@@ -60,6 +62,17 @@ export function configuredFacts({
     };
   };
 }
+
+/** These agents promote a standby whether or not it has followed the primary at another site. */
+const uncheckedReplication = (cib: Cib, ticket: string): readonly Obstacle[] =>
+  cib.tickets.get(ticket)?.isGranted === true
+    ? []
+    : (replicationDoubts(cib).get(ticket) ?? [])
+        .filter(({ cause }) => cause === null)
+        .map(({ resource, override }) => ({
+          code: 'not-confirmed',
+          message: `unknown whether ${resource} replicates from the holder, because its agent checks only its own cluster; if you monitor that yourself, ${override}`,
+        }));
 
 function killWarning(cib: Cib, member: Member): readonly Obstacle[] {
   const verdict = killVerdict(cib, member);

@@ -12,6 +12,7 @@ import { limitsInForce, neededMs, stopsEndAt } from './declared-stops.ts';
 import { undrained } from './drain-reason.ts';
 import type { Draining, EmbeddedState, StopLimit } from './state.ts';
 import { type Turn, emit } from './turn.ts';
+import { unreplicatedData } from '../../core/cluster/scheduler/ticket-loss/replication.ts';
 
 /** Added to the timeouts before a stop counts as hanging. */
 const SLACK_MS = 2000;
@@ -53,6 +54,7 @@ export function tellStops(turn: Turn): void {
       ...(isKept ? { ...limit, longestMs: toldMs } : limit),
       isIdle,
       ...standby,
+      ...unreplicatedData(state.cib, ticket),
       ...(draining === undefined || leftAfterKill(draining).length === 0
         ? {}
         : { stopping: underWay(state, ticket, draining) }),
@@ -116,6 +118,7 @@ const isSame = (one: TicketStops | undefined, other: TicketStops): boolean =>
   one?.longestMs === other.longestMs &&
   one.cannotStop === other.cannotStop &&
   one.isIdle === other.isIdle &&
+  one.unreplicated === other.unreplicated &&
   one.isSiteInStandby === other.isSiteInStandby &&
   one.stopping?.until === other.stopping?.until &&
   one.stopping?.failure === other.stopping?.failure;

@@ -19,6 +19,7 @@ import { tiesIn, type Ties } from '../../core/cluster/scheduler/ticket-loss/ties
 import { configuredFacts, type ConfiguredFacts } from '../cluster/configured-facts.ts';
 import { inspectionTargets, type InspectedReport } from '../cluster/inspection-targets.ts';
 import { ticketReport, tiedResources, type ClusterSnapshot } from '../cluster/ticket-report.ts';
+import { unreplicatedData } from '../../core/cluster/scheduler/ticket-loss/replication.ts';
 
 /** Makes the reports on these tickets. */
 export type Report = (tickets: readonly string[]) => Promise<ReadonlyMap<string, InspectedReport>>;
@@ -99,6 +100,7 @@ export function clusterReports(
           longestStopMs: stopsMs[ticket] ?? 0,
           ...withReason(cannotStop.get(ticket)),
           ...withSkipped(skipped.get(ticket)),
+          ...unreplicatedData(snapshot.cib, ticket),
           isIdle,
           isSiteInStandby: isSiteInStandby(snapshot.cib),
           clusterName: clusterOption(snapshot.cib, 'cluster-name'),

@@ -42,13 +42,14 @@ export function stopsIn(
   before: SeenStops | null,
   { now, phase }: { readonly now: Instant; readonly phase: TicketPhase },
 ): SeenStops | null {
-  const { resources, waitingFor, longestStopMs, isIdle = false, cannotStop } = report;
+  const { resources, waitingFor, longestStopMs, isIdle = false, cannotStop, unreplicated } = report;
   if (longestStopMs === undefined) return null;
   const longestMs = longestStopMs === 0 ? 0 : longestStopMs + LATE_MS;
   const calm = {
     longestMs,
     isIdle,
     ...(cannotStop === undefined ? {} : { cannotStop }),
+    ...(unreplicated === undefined ? {} : { unreplicated }),
     ...(report.isSiteInStandby === true ? { isSiteInStandby: true } : {}),
   };
   const running = stillRunning(report, before);

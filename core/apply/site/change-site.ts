@@ -30,6 +30,7 @@ import type { Scope } from './match-cluster.ts';
 import type { NewDefinition } from './new-definition.ts';
 import { type ClusterContext, haltIn } from './read-cluster.ts';
 import { withFollowers, withOrders } from './start-order.ts';
+import { STORAGE_AGENT } from '../../cluster/scheduler/ticket-loss/replication.ts';
 
 export interface SiteChange extends NewDefinition {
   /** The CIB that the site has, with its status. */
@@ -62,9 +63,6 @@ export function modelOf(
 }
 
 const HARMLESS: ReadonlySet<ResourceChange['action']> = new Set(['Start', 'Promote', 'Reload']);
-
-/** A service keeps its files open, so it must stop before its storage does, even if it will no longer need it. */
-const STORAGE = /:(?:Filesystem|LVM|LVM-activate|drbd|iscsi|crypt|mdraid|Raid1|ZFS|rbd|.+\.mount)$/;
 
 /** Fails if the cluster would not stop what has to stop. */
 export function transitionOf(
@@ -162,9 +160,12 @@ function withNewParameters({ before, after }: SiteChange): readonly string[] {
   );
 }
 
+/** A service keeps its files open, so it must stop before its storage does, even if it will no longer need it. */
 function withStorageUsers({ resources }: FoundCluster, names: readonly string[]): string[] {
   const stopped = new Set(names);
-  const storage = resources.filter(({ name, agent }) => stopped.has(name) && STORAGE.test(agent));
+  const storage = resources.filter(
+    ({ name, agent }) => stopped.has(name) && STORAGE_AGENT.test(agent),
+  );
   return [
     ...new Set([
       ...names,

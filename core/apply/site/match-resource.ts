@@ -53,13 +53,13 @@ import {
 import {
   type TicketTie,
   describeResource,
-  OWN_META,
   type ClusterContext,
   SECRETS_META,
   usualLossPolicy,
   whyNotInFile,
 } from './read-cluster.ts';
 import { isPromotableResource, type ResourceIndex, constrainedId } from './start-order.ts';
+import { OWN_META } from '../../cluster/cib/edit/apply-notes.ts';
 
 export interface ResourceContext extends ClusterContext {
   /** Both are from before any resource was changed. */

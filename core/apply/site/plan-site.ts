@@ -23,6 +23,7 @@ import { matchResource } from './match-resource.ts';
 import { newDefinition } from './new-definition.ts';
 import { readCluster, type ClusterContext, ticketTies } from './read-cluster.ts';
 import { isOwnConstraint, resourceIndex, colocationsIn } from './start-order.ts';
+import { replicationWarnings } from '../../cluster/scheduler/ticket-loss/replication.ts';
 
 export interface SitePlan {
   readonly next: XmlElement;
@@ -60,13 +61,15 @@ export function planSite(
   const isChanged = differences.length > 0 && !hasErrors(problems);
   const change = { ...definition, root: base, after, wanted, isInScope };
   const transition = isChanged ? transitionOf(change, context, moment) : null;
+  const model = modelOf(next, context, moment);
   return {
     next,
     differences: withoutRoutine(differences, wanted, before),
     interruptions: transition?.ok === true ? transition.value.interruptions : [],
-    stopsMs: longestStops(withKillableUnits(modelOf(next, context, moment))),
+    stopsMs: longestStops(withKillableUnits(model)),
     problems: [
       ...problems,
+      ...replicationWarnings(model),
       ...(transition?.ok === false ? transition.error : []),
       ...(isChanged ? newFindings(base, withNeededSchema(base, next).root) : []),
     ],

@@ -1,7 +1,7 @@
 /** Describes a CIB in the terms of the file, and lists what those terms cannot express. */
 import { FORMER_TIE } from '../../base/unfinished-apply.ts';
 import { setByCluster, clusterProperties } from '../../cluster/cib/cluster-property.ts';
-import { siteOverridesIn } from '../../cluster/cib/edit/apply-notes.ts';
+import { siteOverridesIn, OWN_META } from '../../cluster/cib/edit/apply-notes.ts';
 import { boothSiteAgent } from '../../cluster/cib/edit/booth-resources.ts';
 import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 import { idOf, type FoundResource, innerResources } from '../../cluster/cib/edit/document.ts';
@@ -41,8 +41,7 @@ export interface ClusterContext {
   readonly kinds: readonly DataResource[];
 }
 
-/** Meta attributes: `--prune` may remove the resource, and the values of these parameters are never shown. */
-export const OWN_META = 'geobooth-applied';
+/** A meta attribute: the values of these parameters are never shown. */
 export const SECRETS_META = 'geobooth-from-files';
 
 export const textsIn = (owner: XmlElement, kind: BlockKind): Texts =>

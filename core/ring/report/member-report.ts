@@ -193,6 +193,8 @@ export type ClusterTicketReport = Pick<
   readonly isIdle?: boolean;
   /** An operator has put the whole site into standby. */
   readonly isSiteInStandby?: boolean;
+  /** Why the data does not reach this site while another one holds the ticket. */
+  readonly unreplicated?: string;
   /** `cluster-name`; null: it is not set; absent: unknown. */
   readonly clusterName?: string | null;
   readonly places?: ResourcePlaces;

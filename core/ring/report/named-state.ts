@@ -232,7 +232,8 @@ export const troubles = {
   },
   'resource-invalid': {
     severity: 'error',
-    means: 'the agent of a resource says that it could not run at the site',
+    means:
+      'the agent of a resource says that it could not run at the site, or is known to replicate nothing to the site',
   },
   'not-confirmed': {
     severity: 'notice',

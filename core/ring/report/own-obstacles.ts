@@ -3,7 +3,7 @@ import type { Instant } from '../../base/instant.ts';
 import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { stopsOf } from '../member/run-ticket.ts';
-import { excludedBecause } from '../ticket/election-times.ts';
+import { excludedBecause, missingData } from '../ticket/election-times.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
 import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
@@ -84,14 +84,29 @@ export function ownObstacles(
     ...abstaining,
     ...unread,
     ...revokeUnknown(member, now, slot),
+    ...withoutData(member, slot),
     ...exclusion(member, slot),
     ...unmet,
   ];
 }
 
-export function exclusion(member: Member, { config }: TicketSlot): readonly Obstacle[] {
+/** It has a code that all releases know, so that older members also say why, and refuse a move without `--force`. */
+function withoutData(member: Member, { state, config }: TicketSlot): readonly Obstacle[] {
+  const message = missingData(state, {
+    self: member.setup.self,
+    stops: stopsOf(member, config.name),
+  });
+  return message === null ? [] : [{ code: 'resource-invalid', message }];
+}
+
+export function exclusion(member: Member, { state, config }: TicketSlot): readonly Obstacle[] {
   const stops = stopsOf(member, config.name);
-  const message = excludedBecause({ config, self: member.setup.self, unfit: member.unfit, stops });
+  const message = excludedBecause(state, {
+    config,
+    self: member.setup.self,
+    unfit: member.unfit,
+    stops,
+  });
   if (message === null) return [];
   return stops?.isSiteInStandby === true
     ? [{ code: 'site-standby', message, next: 'geo unstandby' }]

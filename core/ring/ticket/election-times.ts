@@ -102,14 +102,27 @@ function sitesAhead(
     : Math.max(0, others.indexOf(self.id));
 }
 
+/**
+ * Why this site lacks the data of the ticket; null: no reason is known. Data that is not replicated is only at the last
+ * holder, so that site takes the ticket again, as does one to which an operator has forced a move.
+ */
+export function missingData(
+  { holder }: TicketState,
+  { self, stops }: Pick<TicketContext, 'self' | 'stops'>,
+): string | null {
+  const isLastHolder =
+    holder.kind === 'member' && (holder.id === self.id || holder.successor === self.id);
+  return isLastHolder || holder.kind === 'unknown' ? null : (stops?.unreplicated ?? null);
+}
+
 /** Why this site does not take the ticket by itself after a failure; null: it does. */
-export const excludedBecause = ({
-  config,
-  self,
-  unfit,
-  stops,
-}: Pick<TicketContext, 'config' | 'self' | 'unfit' | 'stops'>): string | null => {
+export const excludedBecause = (
+  state: TicketState,
+  { config, self, unfit, stops }: Pick<TicketContext, 'config' | 'self' | 'unfit' | 'stops'>,
+): string | null => {
   if (stops?.isSiteInStandby === true) return 'this site is in standby';
+  if (missingData(state, { self, stops }) !== null)
+    return 'this site lacks the data, so it does not take the ticket automatically';
   return config.failoverSites?.includes(self.id) === false
     ? 'failover-sites in NAME.local.conf excludes this site'
     : unfit;

@@ -134,7 +134,9 @@ function findObstacleToFailover(turn: Turn, reason: Reason, soon: Instant): Post
     return { retryAt: soon, message: `no election: ${missing}` };
   }
   const excluded =
-    context.stops === null ? 'this site has not read its cluster yet' : excludedBecause(context);
+    context.stops === null
+      ? 'this site has not read its cluster yet'
+      : excludedBecause(turn.state, context);
   if (excluded !== null) return { retryAt: soon, message: `no election: ${excluded}` };
   if (reason !== 'ticket-lost' && reason !== 'step-down') return null;
   const unmet = unmetPrerequisite(config.prerequisites, 'auto', context.attributes);

@@ -172,6 +172,8 @@ export interface TicketStops {
   readonly isIdle: boolean;
   /** An operator has put the whole site into standby, so that it takes no ticket automatically. */
   readonly isSiteInStandby?: boolean;
+  /** Why the data does not reach this site while another one holds the ticket; absent: no reason is known. */
+  readonly unreplicated?: string;
   /** Present while resources still run although the site has lost the ticket. */
   readonly stopping?: StopsUnderWay;
 }

@@ -9,24 +9,36 @@ import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { momentHere } from '../../../host/named-time.ts';
 import type { Call } from '../../terminal/command.ts';
 import { ownReports } from '../../../client/ring-knowledge.ts';
+import { replicationWarnings } from '../../../cluster/scheduler/ticket-loss/replication.ts';
+import { haltedBy, leftAtHolders, lostFailovers } from './other-holders.ts';
 
 export async function predictChange(
-  { here, words }: Call,
+  { here, words, verb, command }: Call,
   root: XmlElement,
   next: XmlElement,
 ): Promise<readonly Problem[]> {
   const moment = momentHere();
   const named = namedResources(root, words).flatMap((id) => primitivesOf(root, id));
+  const [before, after] = [readCib(root, moment).cib, readCib(next, moment).cib];
   const { stopped, untied } = ticketEffects(
-    {
-      before: readCib(root, moment).cib,
-      after: readCib(next, moment).cib,
-      intended: new Set(named.map(idOf)),
-    },
+    { before, after, intended: new Set(named.map(idOf)) },
     moment,
   );
+  const unreplicated = new Set(replicationWarnings(before).map(({ message }) => message));
   const reports = untied.length === 0 ? null : await ownReports(here);
+  // A restart disables and enables the resource, and has its own warning.
+  const atHolders =
+    command.name === 'resource restart'
+      ? []
+      : [
+          ...(await lostFailovers(here, before, haltedBy(before, after))),
+          ...(verb[0] === 'resource'
+            ? await leftAtHolders(here, before, verb.at(-1) ?? '', named.map(idOf))
+            : []),
+        ];
   return [
+    ...atHolders,
+    ...replicationWarnings(after).filter(({ message }) => !unreplicated.has(message)),
     ...stopped.map(({ ticket, actions }) =>
       warning(
         'stops-other-service',

@@ -15,6 +15,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { indented, textOfLines } from '../output/indented.ts';
 import { showCib } from '../cib-access/show-cib.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
+import { leftAtHolders } from '../cib-access/other-holders.ts';
 
 /** Forgets failures of the named resources, or of all, and makes the cluster check these resources again. */
 export async function resourceCleanup(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -46,6 +47,7 @@ export async function resourceCleanup(call: Call, terminal: Terminal): Promise<E
   if (!cleaned.ok) return code;
   const names = (isPacemaker === true ? call.words : resources).join(', ');
   tell(terminal, 'info', `cleaned up: ${names === '' ? 'all resources' : names}`);
+  tellErrors(terminal, await leftAtHolders(call.here, readCib(root).cib, 'cleanup', resources));
   noteCleaned(terminal, resources);
   return exitCode.success;
 }

@@ -23,6 +23,7 @@ import { tell, type Terminal, tellErrors, withoutChanges } from '../../terminal/
 import { nodesOfResource } from '../cib-access/resource-nodes.ts';
 import { waiting } from './resource-restart.ts';
 import { momentHere } from '../../../host/named-time.ts';
+import { heldElsewhere } from '../cib-access/other-holders.ts';
 
 /** Returns 1 if the resource does not move, or does not stay on its new node; the constraint is removed in any case. */
 export async function moveAmongNodes(
@@ -32,7 +33,14 @@ export async function moveAmongNodes(
 ): Promise<ExitCode> {
   const [id = '', wanted = null] = call.words;
   const from = nodeOf(root, id);
-  const fault = faultOf(root, id, { from, wanted });
+  const elsewhere =
+    from === null
+      ? await heldElsewhere(call.here, readCib(root).cib, primitivesOf(root, id).map(idOf))
+      : null;
+  const fault =
+    elsewhere === null
+      ? faultOf(root, id, { from, wanted })
+      : `"${id}" cannot be moved because ${elsewhere}`;
   if (fault !== null) return tellErrors(terminal, [problem('edit-kind', fault)]);
   if (from === wanted) {
     tell(terminal, 'info', `"${id}" already runs on ${from ?? ''}`);

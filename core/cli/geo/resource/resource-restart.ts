@@ -3,7 +3,7 @@
  * that depend on it are stopped before it and started after it.
  */
 import { problem } from '../../../base/problem.ts';
-import { findResource } from '../../../cluster/cib/edit/document.ts';
+import { findResource, idOf } from '../../../cluster/cib/edit/document.ts';
 import { setMeta, unknownResource } from '../../../cluster/cib/edit/meta.ts';
 import { valueIn } from '../../../cluster/cib/edit/name-values.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
@@ -13,6 +13,9 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { type Terminal, tellErrors, withoutChanges } from '../../terminal/terminal.ts';
 import { nodesOfResource } from '../cib-access/resource-nodes.ts';
+import { heldElsewhere, leftAtHolders } from '../cib-access/other-holders.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
+import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 
 const ROLE = 'target-role';
 
@@ -26,10 +29,15 @@ export async function resourceRestart(call: Call, terminal: Terminal): Promise<E
   const { root } = source.value;
   const found = findResource(root, id);
   if (found === null) return tellErrors(terminal, [problem('edit-unknown', unknownResource(id))]);
+  const [{ cib }, ids] = [readCib(root), primitivesOf(root, id).map(idOf)];
   if (nodesOfResource(root, id).length === 0) {
-    const message = `"${id}" cannot be restarted because it is not running; "geo status" shows why`;
-    return tellErrors(terminal, [problem('edit-kind', message)]);
+    const why =
+      (await heldElsewhere(call.here, cib, ids)) ?? 'it is not running; "geo status" shows why';
+    return tellErrors(terminal, [
+      problem('edit-kind', `"${id}" cannot be restarted because ${why}`),
+    ]);
   }
+  tellErrors(terminal, await leftAtHolders(call.here, cib, 'restart', ids));
   const before = valueIn(found.element, 'meta_attributes', ROLE) ?? '';
   const withRole = (verb: string, role: string): Promise<ExitCode> =>
     changeCib(waiting(call, verb), withoutChanges(terminal), (now) =>

@@ -21,6 +21,9 @@ import type { ShownResource } from '../../../cluster/scheduler/shown-resources.t
 import { runningHere } from '../ring-queries/stopping-text.ts';
 import { instanceOf } from '../booth-service/booth-resource.ts';
 import { warnOfOtherTickets } from './print-consequences.ts';
+import { lostFailovers } from '../cib-access/other-holders.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
+import { ticketsByResource } from '../../../cluster/scheduler/ticket-loss/dependents.ts';
 
 export const ticketStandby = (call: Call, terminal: Terminal): Promise<ExitCode> =>
   changeOne('standby', call, terminal);
@@ -40,12 +43,24 @@ async function changeOne(
   if (!source.ok) return tellErrors(terminal, source.error);
   const missing = missingState(source.value, ticket);
   if (missing !== null) return tellErrors(terminal, [missing]);
-  if (action === 'standby') await warnOfOtherTickets(ticket, call.here, terminal);
+  if (action === 'standby') await warnOfStandby(ticket, source.value, call, terminal);
   const isTied = ({ tickets }: ShownResource): boolean => tickets.includes(ticket);
   const stopping = action === 'standby' ? await runningHere(call.here, isTied) : null;
   const exit = await changeState(ticket, action, source.value, terminal);
   if (exit === exitCode.success && stopping !== null) tell(terminal, 'info', stopping);
   return exit === exitCode.success ? report(call.format, [ticket], action, terminal) : exit;
+}
+
+async function warnOfStandby(
+  ticket: string,
+  { root }: CibSource,
+  { here }: Call,
+  terminal: Terminal,
+): Promise<void> {
+  await warnOfOtherTickets(ticket, here, terminal);
+  const { cib } = readCib(root);
+  const ids = [...ticketsByResource(cib)].flatMap(([id, all]) => (all.includes(ticket) ? id : []));
+  tellErrors(terminal, await lostFailovers(here, cib, ids));
 }
 
 /** Prints the JSON document; text was printed after each step. */

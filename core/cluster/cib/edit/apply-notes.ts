@@ -114,3 +114,6 @@ function withNotes(
   if (text === present) return root;
   return withUncheckedProperties(root, new Map([[name, text === '{}' ? '' : text]]));
 }
+
+/** A meta attribute: `geo apply` has created the resource, so `--prune` may remove it. */
+export const OWN_META = 'geobooth-applied';

@@ -65,6 +65,7 @@ export interface BenchOptions {
   readonly attributes?: ReadonlyMap<string, string>;
   readonly commitMarginMs?: number;
   readonly isIdle?: boolean;
+  readonly unreplicated?: string;
   readonly unfit?: string;
   readonly longestStopMs?: number;
   /** The cluster has not reported its stops yet. */
@@ -108,7 +109,11 @@ export function bench(options: BenchOptions = {}): Bench {
   const random = seededRandom(7);
   let nowMs = 1_000_000;
   let isJournalUsable = true;
-  const calm = { longestMs: options.longestStopMs ?? 0, isIdle: options.isIdle ?? false };
+  const calm = {
+    longestMs: options.longestStopMs ?? 0,
+    isIdle: options.isIdle ?? false,
+    ...(options.unreplicated === undefined ? {} : { unreplicated: options.unreplicated }),
+  };
   let stops: TicketStops | null = options.isUnread === true ? null : calm;
   let state = initialState;
   let effects: readonly TicketEffect[] = [];

@@ -58,3 +58,18 @@ test('an operator may grant the ticket there all the same', () => {
   on.give({ kind: 'grant', request: 1, isForced: true, isWaitingForCommit: false });
   expect(sent(on.effects(), 'req-vote')).toHaveLength(1);
 });
+
+test('data that is not replicated is only at the last holder, so no other site stands', () => {
+  const unreplicated = 'its agent works only within one cluster';
+  expect(standsAfterMs({ unreplicated })).toBeNull();
+
+  const holder = granted({ members, unreplicated });
+  holder.wait(3 * D_MS);
+  expect(holder.state().lease).toBeNull();
+  expect(sent(holder.effects(), 'req-vote')).not.toHaveLength(0);
+
+  const chosen = following({ members, unreplicated });
+  chosen.wait(2 * D_MS);
+  chosen.give({ kind: 'grant', request: 1, isForced: true, isWaitingForCommit: false });
+  expect(sent(chosen.effects(), 'req-vote')).toHaveLength(1);
+});

@@ -1,0 +1,113 @@
+/** Which agents are known to replicate nothing between sites. */
+import { expect, test } from 'vitest';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
+import {
+  replicationDoubts,
+  replicationWarnings,
+} from '../../../../core/cluster/scheduler/ticket-loss/replication.ts';
+import { ok } from '../../../../core/base/problem.ts';
+import { instantOf } from '../../../../core/base/instant.ts';
+import { clusterReports } from '../../../../site/io/cluster-report.ts';
+import { snapshotOfCib } from '../../../../site/pacemaker/snapshot.ts';
+import { stopsIn } from '../../../../site/pacemaker/stops.ts';
+import { cibDocument } from '../cib/cib-text.ts';
+
+const pairs = (kind: string, id: string, text = '') =>
+  `<${kind} id="${id}">${text
+    .split(' ')
+    .filter(Boolean)
+    .map((pair) => pair.split('='))
+    .map(([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`)
+    .join('')}</${kind}>`;
+
+interface Setup {
+  readonly parameters?: string;
+  readonly meta?: string;
+  readonly clone?: string | null;
+  readonly tie?: string;
+  readonly volume?: true;
+}
+
+function cibWith(
+  agent: string,
+  {
+    parameters,
+    meta,
+    clone = 'promotable=true',
+    tie = 'rsc-role="Promoted" loss-policy="demote"',
+    volume,
+  }: Setup = {},
+) {
+  const [provider, type] = agent.split(':');
+  const primitive = `<primitive id="data" class="ocf" provider="${provider}" type="${type}">${pairs('instance_attributes', 'p', parameters)}${pairs('meta_attributes', 'm', meta)}</primitive>`;
+  const top = clone === null ? 'data' : 'top';
+  return readCib(
+    cibDocument({
+      resources:
+        (clone === null
+          ? primitive
+          : `<clone id="top">${primitive}${pairs('meta_attributes', 'c', clone)}</clone>`) +
+        (volume ? '<primitive id="fs" class="ocf" provider="heartbeat" type="Filesystem"/>' : ''),
+      constraints:
+        `<rsc_ticket id="t" ticket="db" rsc="${top}" ${tie}/>` +
+        (volume
+          ? `<rsc_ticket id="tf" ticket="db" rsc="fs"/><rsc_order id="o" first="fs" then="${top}"/>`
+          : ''),
+    }),
+  ).cib;
+}
+
+test.each<[string, Setup, 'nothing' | 'unknown' | 'no doubt']>([
+  ['heartbeat:mysql', {}, 'nothing'],
+  ['heartbeat:mysql', { clone: 'promotable=true clone-max=3' }, 'nothing'],
+  ['heartbeat:mysql', { tie: '' }, 'nothing'],
+  ['heartbeat:mysql', { tie: 'rsc-role="Promoted" loss-policy="freeze"' }, 'nothing'],
+  ['heartbeat:mysql', { tie: '', volume: true }, 'no doubt'],
+  ['heartbeat:mysql', { tie: '', clone: null }, 'no doubt'],
+  ['heartbeat:mysql', { meta: 'assume-replicated=true' }, 'no doubt'],
+  ['heartbeat:mysql', { meta: 'assume-replicated=false' }, 'nothing'],
+  ['heartbeat:mariadb', {}, 'nothing'],
+  ['heartbeat:galera', {}, 'nothing'],
+  ['heartbeat:redis', {}, 'nothing'],
+  ['heartbeat:redis', { clone: 'promotable=true assume-replicated=true' }, 'no doubt'],
+  ['heartbeat:rabbitmq-server-ha', {}, 'nothing'],
+  ['heartbeat:rabbitmq-cluster', { clone: '', tie: '' }, 'nothing'],
+  ['heartbeat:pgsql', {}, 'nothing'],
+  ['heartbeat:pgsql', { parameters: 'rep_mode=async' }, 'unknown'],
+  ['heartbeat:pgsql', { parameters: 'rep_mode=sync', tie: '' }, 'nothing'],
+  ['heartbeat:pgsqlms', {}, 'unknown'],
+  ['heartbeat:Stateful', {}, 'no doubt'],
+  ['linbit:drbd', {}, 'no doubt'],
+  ['geobooth:postgres', {}, 'no doubt'],
+  ['other:mysql', {}, 'no doubt'],
+])('%s with %j: %s', (agent, setup, expected) => {
+  const cib = cibWith(agent, setup);
+  const doubts = replicationDoubts(cib).get('db') ?? [];
+  expect(doubts.map(({ cause }) => (cause === null ? 'unknown' : 'nothing'))).toEqual(
+    expected === 'no doubt' ? [] : [expected],
+  );
+  expect(replicationWarnings(cib).map(({ code }) => code)).toEqual(
+    expected === 'nothing' ? ['not-replicated'] : [],
+  );
+});
+
+test('the override of a resource of the ring file belongs in that file, because geo apply would undo a command', () => {
+  const overrideOf = (setup: Setup) =>
+    replicationDoubts(cibWith('heartbeat:redis', setup)).get('db')?.[0]?.override;
+  expect(overrideOf({})).toContain('geo resource meta data assume-replicated=true');
+  expect(overrideOf({ meta: 'geobooth-applied=true' })).toContain('ring file');
+});
+
+test('a Pacemaker site passes the reason on to its elections, and does not confirm what it cannot know', async () => {
+  const reportOf = async (agent: string) =>
+    (
+      await clusterReports(() => Promise.resolve(ok(snapshotOfCib(cibWith(agent), '', 1001))))([
+        'db',
+      ])
+    ).get('db')!;
+  const stopsOf = async (agent: string) =>
+    stopsIn(await reportOf(agent), null, { now: instantOf(0), phase: 'revoked' })?.stops;
+  expect(await stopsOf('heartbeat:galera')).toHaveProperty('unreplicated');
+  expect(await stopsOf('heartbeat:pgsqlms')).not.toHaveProperty('unreplicated');
+  expect((await reportOf('heartbeat:pgsqlms')).warnings).toMatchObject([{ code: 'not-confirmed' }]);
+});
