@@ -62,12 +62,15 @@ import {
 } from './journal/effect-queue.ts';
 import { giveUp, handlerExited } from './journal/dropped-effects.ts';
 import { witnessesInLoop, type WitnessLoop, type Witnesses } from './witness/in-member-loop.ts';
+import { isProbe } from '../ring/wire/probe.ts';
+import { probeLine, type ProbeLine } from './network/probe-line.ts';
 
 export interface RunningMember {
   /** For reading only: status, metrics and tests. */
   readonly member: Member;
   readonly witnesses: Witnesses['running'];
   readonly changes: ChangeNotices;
+  readonly probes: ProbeLine;
   receiveDatagram(bytes: Uint8Array): void;
   receiveRequest(connection: number, bytes: Uint8Array, address?: string): void;
   /** Sets the tickets for which this site lets other sites stand for election first. */
@@ -140,12 +143,15 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     react: (input) => react(loop, input),
   };
   followPorts(ports, inputs, loop.changes);
+  const probes = probeLine(member, ports);
   return {
     member,
+    probes,
     changes: loop.changes,
     witnesses: loop.witnesses.running,
     receiveDatagram: (bytes) => {
-      react(loop, (moment) => onDatagram(member, moment, bytes));
+      if (!isProbe(bytes)) react(loop, (moment) => onDatagram(member, moment, bytes));
+      else if (!loop.isStopped) probes.receive(bytes);
     },
     receiveRequest: (connection, bytes, address) => {
       react(loop, (moment) => onClientRequest(member, moment, { connection, address }, bytes));

@@ -158,7 +158,9 @@ const partsOf = ({
   member,
   yieldTickets,
   changes,
-}: RunningMember): Pick<RunningMember, 'member' | 'yieldTickets' | 'changes'> => ({
+  probes,
+}: RunningMember): Pick<RunningMember, 'member' | 'yieldTickets' | 'changes' | 'probes'> => ({
+  probes,
   member,
   yieldTickets,
   changes,

@@ -1,5 +1,6 @@
 /** Keeps the report of this member current, and notifies the other members when it has changed. */
 import type { Log } from '../../ring/member/ports.ts';
+import { failsOnlyOverTcp } from '../../ring/readiness/paths.ts';
 import { WITHOUT_REPORT_MS } from '../../ring/readiness/reachability.ts';
 import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
 import type { MemberReport } from '../../ring/report/member-report.ts';
@@ -77,6 +78,7 @@ export function ownReports(
 /** Says of each member that can report whether it does. */
 const withAnswers = (report: MemberReport, members: ReportsDocument['members']): MemberReport => ({
   ...report,
+  answersProbes: true,
   heard: report.heard.map((one) => {
     const latest = members.find(({ address }) => address === one.address);
     if (!one.isGeobooth || latest === undefined || (latest.report ?? latest.problem) === null)
@@ -90,6 +92,8 @@ const withAnswers = (report: MemberReport, members: ReportsDocument['members']):
       ...one,
       ...(isVoting ? { onlyVotes: true } : {}),
       isAnswering: latest.problem === null,
+      ...(latest.udp === undefined ? {} : { udp: latest.udp }),
+      ...(failsOnlyOverTcp(latest) ? { isTcpBlocked: true } : {}),
       ...(latest.problem?.isAsking === true ? { isAsking: true } : {}),
     };
   }),

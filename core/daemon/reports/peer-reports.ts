@@ -17,12 +17,14 @@ import { hasSpoken, isGeobooth, type Peer } from '../../ring/member/peer.ts';
 import type { Clock, Defer } from '../../ring/member/ports.ts';
 import { driftPpm, type ClockReading } from '../../ring/view/clock-drift.ts';
 import type { HeardReport } from '../../ring/report/heard-reports.ts';
-import type { MemberReport } from '../../ring/report/member-report.ts';
+import { contactIn, type MemberReport } from '../../ring/report/member-report.ts';
 import { KEY_REFUSED } from '../../ring/readiness/reachability.ts';
 import type { ChangeNotices } from '../change-notices.ts';
 import type { Askers } from '../history/follow-log.ts';
 import type { WitnessView } from '../witness/site-witnesses.ts';
+import type { ProbeLine } from '../network/probe-line.ts';
 import { paced } from './paced.ts';
+import { udpPaths, type TcpEvidence } from './udp-paths.ts';
 
 export interface PeerReports {
   /** Requests a new report; resolves when the answer is stored, or the request has failed. */
@@ -39,13 +41,14 @@ export interface PeerReports {
   readonly start: () => void;
 }
 
-export type LatestReport = Pick<HeardReport, 'report' | 'agoMs' | 'problem' | 'clock'>;
+export type LatestReport = Pick<HeardReport, 'report' | 'agoMs' | 'problem' | 'clock' | 'udp'>;
 
 export interface PeerReportsOptions {
   readonly member: Member;
   readonly clock: Clock;
   readonly askers: Askers;
   readonly dial: Dial;
+  readonly probes: ProbeLine;
   readonly witnesses: WitnessView;
   readonly defer: Defer;
   readonly changes: ChangeNotices;
@@ -119,6 +122,7 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
     if (announced.has(of.id)) announced.set(of.id, 'asked');
     const asking = question(options, of, before).then((next) => {
       heard.set(of.id, next);
+      if (peer !== undefined && next.failed !== null) paths.checkNow(peer);
       if (announced.has(of.id)) onNews();
       if (announced.get(of.id) === 'asked') announced.delete(of.id);
     });
@@ -130,6 +134,13 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
     if (asking !== null && announced.get(of.id) === 'unasked') await asking;
     await request(of);
   };
+  const paths = udpPaths({
+    ...options,
+    heartbeatMs: () => heartbeatMs(member),
+    evidenceOf: (peer) => tcpEvidence(options, peer, heardOf(peer.member)),
+    requestReport: (peer) => void renew(peer.member),
+    onChange: () => options.changes.note(),
+  });
   options.changes.listen((of) => of && announced.set(of.id, 'unasked'));
   /** A member that this one has not heard yet may be known to others as geobooth. */
   const canReport = (peer: Peer): boolean =>
@@ -152,18 +163,23 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
       return canReport(peer) && contactEpochMs >= (failed?.lastEpochMs ?? 0);
     },
     latest: (peer, epochMs) => {
-      const isAsking = keepsAsking(peer, heardOf(peer.member), epochMs - 2 * heartbeatMs(member));
-      const { fresh, problem: found, clock: known, wall } = heardOf(peer.member);
-      const why: Unanswered | null = canReport(peer) ? found : (found ?? noReport(peer));
+      const known = heardOf(peer.member);
+      const why = canReport(peer) ? known.problem : (known.problem ?? noReport(peer));
+      const udp = paths.stateOf(peer);
       return {
-        report: fresh?.report ?? null,
-        agoMs: fresh === null ? null : Math.max(0, epochMs - fresh.answeredEpochMs),
-        problem: why === null ? null : reportedProblem(why, isAsking),
-        clock: compareClocks(wall, known),
+        report: known.fresh?.report ?? null,
+        agoMs: known.fresh === null ? null : Math.max(0, epochMs - known.fresh.answeredEpochMs),
+        problem: why === null ? null : reportedProblem(why, keepsAsking(options, peer, known)),
+        clock: compareClocks(known.wall, known.clock),
+        ...(udp === undefined ? {} : { udp }),
       };
     },
     isOutdated: ({ member: of }) => announced.has(of.id) && heardOf(of).failed === null,
-    start: () => keepRenewing(options, renew, dueAtMs),
+    start: () =>
+      keepRenewing(options, renew, (peer) => {
+        if (clock.now() >= dueAtMs(peer)) void renew(peer.member);
+        paths.check(peer);
+      }),
   };
 }
 
@@ -173,7 +189,7 @@ const PERIOD_MS = 200;
 function keepRenewing(
   options: PeerReportsOptions,
   renew: PeerReports['renew'],
-  dueAtMs: (peer: Peer) => number,
+  doWhatIsDue: (peer: Peer) => void,
 ): void {
   const { member, clock, defer, changes } = options;
   const triggers = new WeakMap<RingMember, () => void>();
@@ -184,8 +200,7 @@ function keepRenewing(
     trigger();
   });
   const renewDue = (): void => {
-    for (const peer of member.peers.values())
-      if (clock.now() >= dueAtMs(peer)) void renew(peer.member);
+    for (const peer of member.peers.values()) doWhatIsDue(peer);
     defer(untilNextLookMs(clock.now()), renewDue);
   };
   defer(untilNextLookMs(clock.now()), renewDue);
@@ -196,11 +211,29 @@ const ASKED_LATE_MS = 1000;
 
 /** Only a daemon that runs can request a report after a request to it has failed. */
 const keepsAsking = (
+  { member, clock }: PeerReportsOptions,
   { lastAskedEpochMs }: Peer,
   { failed }: Heard,
-  sinceEpochMs: number,
 ): boolean =>
-  failed !== null && lastAskedEpochMs > Math.max(failed.firstEpochMs, sinceEpochMs - ASKED_LATE_MS);
+  failed !== null &&
+  lastAskedEpochMs >
+    Math.max(failed.firstEpochMs, clock.epochMs() - 2 * heartbeatMs(member) - ASKED_LATE_MS);
+
+function tcpEvidence(options: PeerReportsOptions, peer: Peer, known: Heard): TcpEvidence {
+  const { fresh, failed } = known;
+  const isListed = contactIn(fresh?.report ?? null, options.member.setup.self.address.text);
+  const withoutReport = hasSpoken(peer) && !isGeobooth(peer) ? false : null;
+  return {
+    // A member ignores the probes of a host that its booth.conf does not list.
+    answersProbes:
+      fresh === null
+        ? withoutReport
+        : fresh.report.answersProbes === true && isListed !== undefined,
+    signOfLife: Math.max(fresh?.answeredEpochMs ?? 0, peer.lastAskedEpochMs),
+    isRunning: failed === null ? fresh !== null : keepsAsking(options, peer, known),
+    failed,
+  };
+}
 
 const reportedProblem = (
   { code, message, cause, otherPort }: Unanswered,

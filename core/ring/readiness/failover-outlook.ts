@@ -8,9 +8,10 @@ import { shortestLeaseMs } from '../ticket/lease-times.ts';
 import { allBehindText, copyOf, refusalsOfRing } from './copies.ts';
 import { contactIn, ticketIn } from '../report/member-report.ts';
 import { linkState } from './links.ts';
+import { udpBlocks, udpBlockText, udpWorks } from './paths.ts';
 import { ruleOf } from './obstacles.ts';
 import type { FailoverOutlook } from './outlook-document.ts';
-import { onlyVotes, WITHOUT_REPORT_MS, type SeenMember } from './reachability.ts';
+import { isRefused, onlyVotes, WITHOUT_REPORT_MS, type SeenMember } from './reachability.ts';
 import {
   failoverReadiness,
   hasCurrentReport,
@@ -88,6 +89,11 @@ function goingFirst(sites: readonly SeenMember[], facts: SiteFacts): readonly Se
 function withoutReadySite(facts: SiteFacts): FailoverOutlook {
   const others = otherSites(facts);
   if (others.length === 0) return none('no-site', 'there is no other site');
+  const blocked = blockedText(
+    others.filter((site) => lacksVotes(site, facts)),
+    facts,
+  );
+  if (blocked !== null) return none('no-quorum', blocked);
   const unreported = others.find(
     (site) => votesWithoutReport(site, facts) && copyOf(site, facts)?.isBehind !== true,
   );
@@ -110,11 +116,14 @@ export const votesWithoutReport = (
   member: SeenMember,
   facts: Pick<SiteFacts, 'ring' | 'holder'>,
 ): boolean =>
-  onlyVotes(latestReports(facts), member.address) || reportsOnlyTo(facts.holder, member);
+  !hasCurrentReport(member) &&
+  ((member.latest?.udp === 'both' && !isRefused(member)) ||
+    onlyVotes(latestReports(facts), member.address) ||
+    reportsOnlyTo(facts.holder, member));
 
 /** The holder still gets its votes and reports, long after the last report has arrived here. */
 function reportsOnlyTo(holder: SeenMember | null, member: SeenMember): boolean {
-  if (holder === null || !hasCurrentReport(holder) || hasCurrentReport(member)) return false;
+  if (holder === null || !hasCurrentReport(holder)) return false;
   const { isAnswering = false, missesRenewals = false } =
     contactIn(holder.report, member.address) ?? {};
   return (
@@ -155,16 +164,16 @@ const votersOf = (site: SeenMember, facts: SiteFacts): readonly SeenMember[] =>
     (voter) =>
       voter !== facts.holder &&
       !facts.ring.withoutDatagrams.includes(voter) &&
-      (voter === site ||
-        wouldAnswer(voter, site) ||
-        onlyVotes(latestReports(facts), voter.address)) &&
+      (voter === site || wouldAnswer(voter, site, facts)) &&
       supportsTakeover(voter, facts.ticket.ticket),
   );
 
-/** Datagrams from a voter do not prove that it hears the site; a request over TCP in either direction does. */
-function wouldAnswer(voter: SeenMember, site: SeenMember): boolean {
+/** Without probes, a request over TCP in either direction stands in for them. Datagrams from a voter do not prove that it hears the site. */
+function wouldAnswer(voter: SeenMember, site: SeenMember, facts: SiteFacts): boolean {
+  const udp = udpWorks(site, voter);
+  if (udp === null && onlyVotes(latestReports(facts), voter.address)) return true;
   const { isAnswering = true, isAsking = false } = contactIn(site.report, voter.address) ?? {};
-  const isReached = (isAnswering || isAsking) && linkState(site, voter) !== 'down';
+  const isReached = udp ?? ((isAnswering || isAsking) && linkState(site, voter) !== 'down');
   // A voter that has removed the site no longer lists it.
   const contact = contactIn(voter.report, site.address);
   const isKnown = voter.report === null || contact !== undefined;
@@ -192,7 +201,27 @@ export function wouldBeElected(site: SeenMember, facts: SiteFacts): boolean {
   );
 }
 
+/** Whether blocked paths leave the site without a quorum once the holder is gone. */
+const lacksVotes = (site: SeenMember, { ring, holder }: SiteFacts): boolean =>
+  ring.seen.filter((one) => one !== holder && udpWorks(site, one) !== false).length < ring.quorum;
+
+/** The first blocked path of one of these sites; null: they have none. */
+export function blockedText(
+  sites: readonly SeenMember[],
+  { ring }: Pick<SiteFacts, 'ring'>,
+): string | null {
+  const block = udpBlocks(ring.seen).find(({ member, others }) =>
+    [member, ...others].some((one) => sites.includes(one)),
+  );
+  return block === undefined ? null : udpBlockText(block);
+}
+
 function withoutQuorumText(able: readonly SeenMember[], facts: OutlookFacts): string {
+  const blocked = blockedText(
+    able.filter((site) => lacksVotes(site, facts)),
+    facts,
+  );
+  if (blocked !== null) return `a failover would have no quorum: ${blocked}`;
   const [voters = []] = able
     .map((site) => votersOf(site, facts))
     .toSorted((a, b) => b.length - a.length);

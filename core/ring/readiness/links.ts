@@ -2,9 +2,12 @@
 import { isWitness } from '../config/witness-address.ts';
 import { contactIn } from '../report/member-report.ts';
 import { runsTwice, silenceMs, type RingKnowledge, type SeenMember } from './reachability.ts';
+import { udpWorks } from './paths.ts';
 
-/** What either end says; a link that one of them cannot use is down. */
+/** Votes need only UDP, so probes decide. Without them, a link that one end cannot use is down. */
 export function linkState(one: SeenMember, other: SeenMember): 'up' | 'down' | 'unknown' {
+  const udp = udpWorks(one, other);
+  if (udp !== null) return udp ? 'up' : 'down';
   const ends = [reaches(one, other), reaches(other, one)];
   if (ends.includes(false)) return 'down';
   return ends.includes(true) ? 'up' : 'unknown';

@@ -61,6 +61,7 @@ function presenceOf(
     const isAsking = latest?.problem?.isAsking === true;
     return known(
       isAsking ||
+        (latest?.udp === 'both' && latest.problem !== null) ||
         onlyVotes(knowledge.reports.members, address) ||
         isAlive(seen, limitMs, longestPauseMs(knowledge, address)),
     );

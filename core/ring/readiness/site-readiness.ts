@@ -11,6 +11,7 @@ import {
 } from '../report/member-report.ts';
 import { waitCause } from '../report/wait-cause.ts';
 import { behindText } from './copies.ts';
+import { votersBlockedIn } from './paths.ts';
 import { ruleOf } from './obstacles.ts';
 import { APPLY_AGAIN, latestSkipped, OUTDATED } from './outdated-sites.ts';
 import { isOnlyPartOf, untiedHere } from './tied-resources.ts';
@@ -138,6 +139,14 @@ function withClockWait(ticket: SiteTicketReport, leftMs: number): SiteTicketRepo
   return { ...ticket, obstacles: [...ticket.obstacles, { code: 'clock-differs', message }] };
 }
 
+/** A move would stop the service, and then fail to grant the ticket. */
+function withBlockedVotes(ticket: SiteTicketReport, report: MemberReport): SiteTicketReport {
+  const blocked = votersBlockedIn(report);
+  if (blocked.length === 0) return ticket;
+  const message = `${report.address} cannot get a quorum, because UDP packets do not pass between it and ${blocked.join(' or ')}; "geo status" names the missing firewall rule`;
+  return { ...ticket, obstacles: [...ticket.obstacles, { code: 'one-way', message }] };
+}
+
 /** What a current report says about a ticket. `epochMs`: the time that a request to that member would carry. */
 export function observationIn(
   report: MemberReport,
@@ -148,7 +157,10 @@ export function observationIn(
   if (ticket !== undefined)
     return {
       kind: 'report',
-      ticket: withClockWait(ticket, (report.acceptsFromEpochMs ?? 0) - epochMs),
+      ticket: withClockWait(
+        withBlockedVotes(ticket, report),
+        (report.acceptsFromEpochMs ?? 0) - epochMs,
+      ),
       isAnnounced: report.announcesChanges === true,
     };
   if (report.role === 'site')

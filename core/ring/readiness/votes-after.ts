@@ -1,5 +1,6 @@
 /** Predicts for every ticket whether enough votes remain after a change of the members, or after one of them stops. */
 import { linkState } from './links.ts';
+import { udpWorks } from './paths.ts';
 import { onlyVotes, type RingKnowledge, type SeenMember } from './reachability.ts';
 import { ringVotes } from './ring-votes.ts';
 
@@ -34,7 +35,7 @@ export function ticketsAfter(
         holder === undefined ||
         one === holder ||
         linkState(holder, one) !== 'down' ||
-        onlyVotes(knowledge.reports.members, one.address);
+        (udpWorks(holder, one) === null && onlyVotes(knowledge.reports.members, one.address));
       const silent = seen
         .filter((one) => !present.includes(one) || withoutDatagrams.includes(one) || !isHeard(one))
         .map(({ address }) => address)

@@ -2,8 +2,10 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { SkippedSites } from './applied-file.ts';
-import { clusterKind, isAsking, memberName, MemberReport } from './member-report.ts';
+import { clusterKind, memberName, MemberReport } from './member-report.ts';
 import { orNull } from './or-null.ts';
+import { isAsking } from './contact.ts';
+import { UdpState } from './udp-path.ts';
 
 const text = Type.String({ maxLength: 1000 });
 const spanMs = Type.Number({ minimum: 0 });
@@ -58,6 +60,7 @@ const HeardReport = Type.Object({
     ),
   ),
   clock: ClockDocument,
+  udp: Type.Optional(UdpState),
   remembered: Type.Optional(Remembered),
 });
 export type HeardReport = Static<typeof HeardReport>;

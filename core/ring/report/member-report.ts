@@ -20,9 +20,9 @@ import { UnderTicket } from './resource-report.ts';
 import { RingSettings } from './ring-settings.ts';
 import { StartWait } from './start-wait.ts';
 import { WitnessReport } from './witness-report.ts';
+import { Contact } from './contact.ts';
 
 const text = Type.String({ maxLength: 1000 });
-const spanMs = Type.Number({ minimum: 0 });
 
 export const buildCommit = Type.Optional(
   Type.String({
@@ -207,10 +207,6 @@ export const contactIn = (
 ): MemberReport['heard'][number] | undefined =>
   report?.heard.find((one) => one.address === address);
 
-export const isAsking = Type.Boolean({
-  description: 'true: it gives no report, but keeps requesting that of this member, so it runs',
-});
-
 export const Capacity = orNull(
   Type.Integer({
     description: 'how many tickets this site can hold; null: not measured',
@@ -301,33 +297,10 @@ export const MemberReport = Type.Object(
         description: 'distinguishes keys without revealing them; null: no key',
       }),
     ),
-    heard: Type.Array(
-      Type.Object({
-        address: text,
-        agoMs: orNull(spanMs),
-        isGeobooth: Type.Boolean(),
-        isAnswering: Type.Optional(
-          Type.Boolean({ description: 'whether it answered the last request for its report' }),
-        ),
-        isAsking: Type.Optional(isAsking),
-        missesRenewals: Type.Optional(
-          Type.Boolean({ description: 'true: it has not acknowledged a renewal of this holder' }),
-        ),
-        onlyVotes: Type.Optional(
-          Type.Boolean({
-            description:
-              'true: it acknowledges the renewals of this holder, but gives it no report',
-          }),
-        ),
-        isOutsider: Type.Optional(
-          Type.Boolean({ description: 'true: it counts on other members, so it gets no vote' }),
-        ),
-      }),
-      {
-        maxItems: 16,
-        description: 'the other members, and when this one last received a packet from them',
-      },
-    ),
+    heard: Type.Array(Contact, {
+      maxItems: 16,
+      description: 'the other members, and when this one last received a packet from them',
+    }),
     cluster: clusterKind,
     takeovers: Type.Optional(
       Type.Record(Type.String(), PartInTakeover, {
@@ -354,6 +327,11 @@ export const MemberReport = Type.Object(
     announcesChanges: Type.Optional(
       Type.Boolean({
         description: 'true: it notifies the other members of every change of its resources',
+      }),
+    ),
+    answersProbes: Type.Optional(
+      Type.Boolean({
+        description: 'true: it answers probes over UDP, as releases since 0.10.0 do',
       }),
     ),
     knowsSkippedSites: Type.Optional(

@@ -114,9 +114,13 @@ export const troubles = {
   },
   'one-way': {
     severity: 'error',
-    means: 'packets between two members arrive in one direction only',
+    means: 'UDP packets between two members that run are lost, in one direction or in both',
   },
-  'port-closed': { severity: 'warning', means: 'a member is reachable over UDP but not over TCP' },
+  'port-closed': {
+    severity: 'warning',
+    means:
+      'a member is reachable over UDP but not over TCP, so it votes, but its report is missing',
+  },
   'port-differs': {
     severity: 'error',
     means: 'two members have different ports in booth.conf, so they cannot reach each other',

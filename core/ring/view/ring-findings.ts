@@ -1,6 +1,6 @@
 /** Finds what is wrong with the ring as a whole: missing members, differences, and how many more losses it tolerates. */
 import { isWitness } from '../config/witness-address.ts';
-import { holderLinks, type Link } from '../readiness/links.ts';
+import { pathFindings } from './path-findings.ts';
 import { ringVotes, type RingVotes } from '../readiness/ring-votes.ts';
 import { unheldTickets } from '../readiness/unheld-tickets.ts';
 import { cutOffFrom, type CutOff } from './without-quorum.ts';
@@ -13,6 +13,7 @@ import { otherKeyFindings, ownFaultFinding, ownFaultIn, type OwnFault } from './
 import {
   CLOCK_REFUSED,
   KEY_REFUSED,
+  runsTwice,
   type RingKnowledge,
   type SeenMember,
 } from '../readiness/reachability.ts';
@@ -45,7 +46,11 @@ export function ringState(knowledge: RingKnowledge): RingState {
     needsQuorum,
     unheld: unheldTickets(knowledge, votes),
     ownFault,
-    cutOff: cutOffFrom({ seen, present: voters, quorum, ownFault }, knowledge.ring.takenEpochMs),
+    // Reports say who holds a ticket, even where no votes arrive.
+    cutOff: cutOffFrom(
+      { seen, present: votes.able, quorum, ownFault },
+      knowledge.ring.takenEpochMs,
+    ),
     findings: [
       ...(ownFault === null ? [] : [ownFaultFinding(ownFault, knowledge)]),
       ...(needsQuorum ? quorumFindings(seen, voters, quorum) : []),
@@ -54,7 +59,7 @@ export function ringState(knowledge: RingKnowledge): RingState {
         blameless.includes(one) ? [] : memberFindings(knowledge, one, seen),
       ),
       ...witnessFindings(knowledge, seen),
-      ...holderLinks(knowledge, seen).flatMap(linkFindings),
+      ...pathFindings(knowledge, seen),
       ...differenceFindings(knowledge, seen),
     ],
   };
@@ -71,14 +76,14 @@ export const withoutVotes = (ring: RingState, { state }: TicketDocument): RingSt
 const ABOUT_QUORUM: readonly Trouble[] = ['no-quorum', 'no-spare-member', 'even-members'];
 
 /** What a member that is not among `present` has done `since` a time. */
-export function lossText(one: SeenMember): string {
+export function lossText(one: SeenMember, seen: readonly SeenMember[]): string {
   if (isWitness(one.member))
     return `(the witness: ${one.latest?.problem?.message ?? 'cause unknown'}) has given this host no vote`;
   if (!one.isThere) return 'has not answered this host';
   if (one.latest?.problem?.code === KEY_REFUSED) return 'has had a different key than this host';
   if (one.latest?.problem?.code === CLOCK_REFUSED) return 'has had a different time than this host';
-  if (one.report?.isJournalUsable !== false) return 'has run on two hosts';
-  return 'has not been able to write its journal';
+  if (one.report?.isJournalUsable === false) return 'has not been able to write its journal';
+  return runsTwice(one, seen) ? 'has run on two hosts' : 'has been unreachable over UDP';
 }
 
 function quorumFindings(
@@ -156,12 +161,4 @@ function fileFindings({ address, report }: SeenMember): readonly Finding[] {
   const change = report.config.file === null ? 'is no longer readable' : 'was changed';
   const message = `booth.conf of ${address} ${change}, but its daemon still uses the old version`;
   return [finding('config-not-active', address, message, 'geo booth reload')];
-}
-
-function linkFindings({ holder, other, there, back, isBlocked }: Link): readonly Finding[] {
-  if (there === null || back === null || (there === back && !isBlocked)) return [];
-  const [from, to] = there ? [other, holder] : [holder, other];
-  if (from.report?.isJournalUsable === false) return [];
-  const message = `packets from ${from.address} do not reach ${to.address}: open UDP port ${String(to.member.port)} on ${to.address}`;
-  return [finding('one-way', to.address, message)];
 }

@@ -59,7 +59,7 @@ export function watchRing(
   const spare = tolerated - lostSince.length;
   const withQuorum = spare < 0 ? 'this host reaches no quorum' : toleranceText(spare);
   const tolerance = ring.needsQuorum ? withQuorum : NO_QUORUM_NEEDED;
-  const context = { spare, tolerance, formatTime: options.formatTime };
+  const context = { seen: ring.seen, spare, tolerance, formatTime: options.formatTime };
   const members = seen.flatMap(({ one, last, next }) =>
     // This member logs by itself why it does not vote.
     one.isSelf || last.isBlameless || next.isBlameless
@@ -89,6 +89,7 @@ function follow(
 interface EventContext extends Pick<WatchOptions, 'formatTime'> {
   /** How many more members may be lost; below 0: this host reaches no quorum. */
   readonly spare: number;
+  readonly seen: readonly SeenMember[];
   /** What that means for the tickets. */
   readonly tolerance: string;
 }
@@ -97,7 +98,7 @@ function memberEvent(
   one: SeenMember,
   before: number | null,
   now: number | null,
-  { spare, tolerance, formatTime }: EventContext,
+  { spare, tolerance, formatTime, seen }: EventContext,
 ): readonly LogEvent[] {
   const sinceEpochMs = now ?? before;
   if (sinceEpochMs === null || (before === null) === (now === null)) return [];
@@ -108,7 +109,7 @@ function memberEvent(
     const message = `${member} is back; it was lost at ${since}; ${tolerance}`;
     return [{ level: 'info', event: 'member-back', message, fields }];
   }
-  const message = `${member} ${lossText(one)} since ${since}; ${tolerance}`;
+  const message = `${member} ${lossText(one, seen)} since ${since}; ${tolerance}`;
   return [{ level: 'error', event: 'member-lost', message, fields }];
 }
 

@@ -2,7 +2,8 @@
  * The first line that an operator reads of a ticket: whether its service runs, where, why not, and who would take
  * over. Every surface shows this text. What another member may know better is called unknown.
  */
-import { PAUSED, votesWithoutReport } from '../readiness/failover-outlook.ts';
+import { blockedText, PAUSED, votesWithoutReport } from '../readiness/failover-outlook.ts';
+import { udpWorks } from '../readiness/paths.ts';
 import { ruleOf } from '../readiness/obstacles.ts';
 import { dataLossText } from './copy-findings.ts';
 import { handOverText, leftElsewhere, revokeText, stillRunning, twiceText } from './leftovers.ts';
@@ -195,7 +196,7 @@ function withOutlook(
       `${where}; ${PAUSED}${age}: ${detail}${pause}`,
     );
   }
-  if (ring.spare < 0 && ticket.mode === 'automatic')
+  if ((ring.spare < 0 || isBlockedFromQuorum(facts)) && ticket.mode === 'automatic')
     return unrenewed(facts, found, { state, text });
   const isDown = state === 'down' || state === 'partly';
   // The next step is to mend it where it is.
@@ -203,14 +204,19 @@ function withOutlook(
   return withSuccessor(facts, { state, weight, text }, isDown);
 }
 
+const isBlockedFromQuorum = ({ ring, holder }: VerdictFacts): boolean =>
+  holder !== null &&
+  ring.able.filter((one) => udpWorks(holder, one) !== false).length < ring.quorum;
+
 /** The holder gives the ticket up when its lease ends. */
 function unrenewed(
-  { ticket, ring }: VerdictFacts,
+  { ticket, ring, holder }: VerdictFacts,
   found: SiteTicketReport | undefined,
   { state, text }: Pick<Verdict, 'state' | 'text'>,
 ): Verdict {
   const end = ticket.leaseLeftMs === null ? 'soon' : `within ${spanText(ticket.leaseLeftMs)}`;
-  const why = ring.cutOff?.text ?? quorumText(ring);
+  const why =
+    ring.cutOff?.text ?? blockedText(holder === null ? [] : [holder], { ring }) ?? quorumText(ring);
   // A site stops everything some time before that.
   const hasStopped = found?.resources.some((one) => one.state === 'stopped') === true;
   if (state === 'starting' && ticket.commitPendingMs === null && hasStopped)
@@ -270,8 +276,9 @@ function readyText(facts: VerdictFacts): string {
   const isUnvalidated = next.every(({ report }) =>
     ticketIn(report, ticket.ticket)?.warnings?.some(({ code }) => code === 'not-confirmed'),
   );
-  if (!isConfirmed || isUnvalidated || ring.present.some((one) => votesWithoutReport(one, facts)))
-    return 'not confirmed';
+  const isUnprobed = (voter: SeenMember): boolean =>
+    votesWithoutReport(voter, facts) && next.some((site) => udpWorks(site, voter) === null);
+  if (!isConfirmed || isUnvalidated || ring.present.some(isUnprobed)) return 'not confirmed';
   const isUntried = next.every(
     ({ report }) => ticketIn(report, ticket.ticket)?.unaskedHandler !== undefined,
   );
@@ -307,7 +314,7 @@ function heldByNobody(facts: VerdictFacts): Verdict {
   }
   const why =
     ring.spare < 0
-      ? quorumText(ring)
+      ? (blockedText(ring.seen, facts) ?? quorumText(ring))
       : standing === 'electing'
         ? 'an election is in progress'
         : standby.length === 0

@@ -5,19 +5,22 @@ import { contactIn } from '../report/member-report.ts';
 import { finding, type Finding } from './explanation.ts';
 import {
   CLOCK_REFUSED,
+  contactAgoMs,
   hasNeverJoined,
   hasNoDaemon,
   KEY_REFUSED,
   type SeenMember,
 } from '../readiness/reachability.ts';
+import { isTcpBlocked } from '../readiness/paths.ts';
+import { closedPortFinding } from './path-findings.ts';
 
 export const JOIN = 'geo join';
 
 /** null: the member answers and reports. */
 export const unreachedFinding = (one: SeenMember, seen: readonly SeenMember[]): Finding | null =>
   one.isThere
-    ? (brokenPathFinding(one, seen) ?? missingReportFinding(one))
-    : (otherPortFinding(one, seen) ?? notJoinedFinding(one, seen) ?? silenceFinding(one));
+    ? (brokenPathFinding(one, seen) ?? missingReportFinding(one, seen))
+    : (otherPortFinding(one, seen) ?? notJoinedFinding(one, seen) ?? silenceFinding(one, seen));
 
 const portOf = ({ latest }: SeenMember): number | undefined => latest?.problem?.otherPort;
 
@@ -47,9 +50,24 @@ function notJoinedFinding(one: SeenMember, seen: readonly SeenMember[]): Finding
   return finding('member-silent', one.address, message, JOIN);
 }
 
-function silenceFinding(one: SeenMember): Finding {
+/** After a member has died, the others may take this much longer than this one to notice. */
+const NOTICED_MS = 30_000;
+
+const stillReaches = (other: SeenMember, silent: SeenMember): boolean =>
+  !other.isSelf &&
+  other.latest?.problem === null &&
+  contactIn(other.report, silent.address)?.isAnswering === true &&
+  (contactAgoMs(silent) ?? 0) - (other.latest.agoMs ?? Infinity) > NOTICED_MS;
+
+function silenceFinding(one: SeenMember, seen: readonly SeenMember[]): Finding {
   const { address, latest, heardAgoMs, member } = one;
   const ago = heardAgoMs === null ? 'never heard' : `last heard ${spanText(heardAgoMs)} ago`;
+  const reaching = seen.find((other) => stillReaches(other, one));
+  if (reaching !== undefined) {
+    const rule = `allow UDP and TCP port ${String(member.port)} between both hosts`;
+    const message = `${address} does not answer this host (${ago}), but ${reaching.address} reaches it: ${rule}`;
+    return finding('member-silent', address, message);
+  }
   if (hasNoDaemon(one)) {
     const hint = heardAgoMs === null ? '; if one runs there, compare the port in booth.conf' : '';
     const message = `no daemon answers at ${address} (port ${String(member.port)}: connection refused; ${ago})${hint}`;
@@ -90,8 +108,8 @@ function brokenPathFinding(
 }
 
 /** Why a reachable member has no up-to-date report; null: it has one. */
-function missingReportFinding(one: SeenMember): Finding | null {
-  const { address, latest, isGeobooth, report, member } = one;
+function missingReportFinding(one: SeenMember, seen: readonly SeenMember[]): Finding | null {
+  const { address, latest, isGeobooth, report } = one;
   const { code = '', message = `${address} has not reported its state yet` } =
     latest?.problem ?? {};
   if (code === KEY_REFUSED) return null;
@@ -102,9 +120,13 @@ function missingReportFinding(one: SeenMember): Finding | null {
       : null;
   }
   if (code === 'no-connection') {
-    const [reason = ''] = message.split('; ');
-    const text = `${address} runs, but is not reachable over TCP (${reason}): open TCP port ${String(member.port)} in its firewall`;
-    return finding('port-closed', address, text);
+    const isNamed = seen.some((from) => isTcpBlocked(from, one));
+    return isNamed
+      ? null
+      : closedPortFinding(
+          one,
+          seen.filter(({ isSelf }) => isSelf),
+        );
   }
   if (!isGeobooth) {
     const unknown = 'its configuration, key, clock and resources are unknown';

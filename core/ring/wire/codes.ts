@@ -83,6 +83,11 @@ export interface CodeTable<Name extends string> {
 }
 
 export const ringCommands = tableOf(RING_COMMANDS);
+export type ProbeCommand = 'ping' | 'pong';
+export const probeCommands = tableOf<ProbeCommand>({
+  ping: fourCharacters('Ping'),
+  pong: fourCharacters('Pong'),
+});
 export const clientCommands = tableOf(CLIENT_COMMANDS);
 export const answerCommands = tableOf(ANSWER_COMMANDS);
 export const reasons = tableOf(REASONS);

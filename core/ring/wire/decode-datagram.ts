@@ -93,13 +93,13 @@ export function openDatagram(
   return message.ok ? ok({ message: message.value, sentAt, mac: mac.value }) : message;
 }
 
-function authenticate(bytes: Uint8Array, key: AuthKey): Result<string, RefusalReason> {
+export function authenticate(bytes: Uint8Array, key: AuthKey): Result<string, RefusalReason> {
   const trailerOffset = bytes.length - TRAILER_BYTES;
   if (trailerOffset < TICKET_MESSAGE_BYTES) return err('not-authenticated');
   return verify(bytes, key, trailerOffset);
 }
 
-function readDatagramHeader(bytes: Uint8Array): Result<Header, Refusal> {
+export function readDatagramHeader(bytes: Uint8Array): Result<Header, Refusal> {
   if (bytes.length < HEADER_BYTES) return err({ reason: 'too-short', from: null });
   const header = readHeader(bytes);
   const { from } = header;

@@ -69,7 +69,7 @@ interface Content {
 }
 
 /** Fields that are 0 in most messages. */
-const plain = { request: 0, options: 0, reason: 0, result: 0, marks: 0 } as const;
+export const plain = { request: 0, options: 0, reason: 0, result: 0, marks: 0 } as const;
 
 export interface Sender {
   readonly from: MemberId;
@@ -220,7 +220,7 @@ const resultContent = (
 });
 
 /** Puts together header, payload, trailer (only with a key) and text (if any). */
-function assemble(
+export function assemble(
   coveredBytes: number,
   content: Content,
   envelope: { readonly sentAt: SentAt; readonly key: AuthKey | null; readonly text?: Uint8Array },

@@ -1,4 +1,5 @@
 /** Runs the shipped reports, moves, drills, failbacks and `move-on-failure` in each simulated daemon. */
+import { probeLine, type ProbeLine } from '../../../core/daemon/network/probe-line.ts';
 import { reportedMove } from '../../../core/daemon/move/describe-move.ts';
 import type { ListFile } from '../../../core/daemon/move/saved-under-way.ts';
 import {
@@ -30,7 +31,7 @@ export interface ControlPlanes {
 
 const planes = new WeakMap<
   RunningMember,
-  { reports: ReportExchange; started: StartedMoves | null; defer: Defer }
+  { reports: ReportExchange; probes: ProbeLine; started: StartedMoves | null; defer: Defer }
 >();
 
 /** What that daemon answers to a request for the reports of all members. */
@@ -77,8 +78,23 @@ export function runControlPlanes(ring: Ring): ControlPlanes {
       (plane.started?.moves.underWay() ?? []).map((move) =>
         reportedMove(move, world.clock.epochMs()),
       );
+    // Probes take the links directly, because the checkers of datagrams know only messages about tickets.
+    const probes = probeLine(member, {
+      clock: world.clock,
+      datagrams: {
+        send: (to, bytes) => {
+          const other = [...ring.hosts.values()].find((one) => one.member.id === to.id);
+          if (other === undefined) return;
+          ring.links.carry(host.name, other.name, () => {
+            if (other.running !== null && !other.isSuspended)
+              planes.get(other.running)?.probes.receive(bytes);
+          });
+        },
+      },
+    });
     const reports = ringReports({
       ...world,
+      probes,
       yieldTickets,
       onKnowledge: (knowledge) => plane.started?.onKnowledge(knowledge),
       makeReport: reportMaker(scene, member, moving),
@@ -87,7 +103,7 @@ export function runControlPlanes(ring: Ring): ControlPlanes {
       otherPortOf: () => Promise.resolve(null),
       withMemory: (members) => members,
     });
-    const plane = { reports, defer, started: null as StartedMoves | null };
+    const plane = { reports, probes, defer, started: null as StartedMoves | null };
     planes.set(running, plane);
     if (isWatching) reports.watch();
     const settings = {

@@ -195,6 +195,7 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
   let moves: Moves | null = null;
   const reports = daemonReports({
     changes: one.changes,
+    probes: one.probes,
     settings: {
       local: mergeLocalConfig({ cluster: 'none' }, {}),
       configBytes: bytes,
