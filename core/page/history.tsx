@@ -1,25 +1,29 @@
 /** The last events, and a search through all that this member has recorded. */
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { HistoryDocument } from '../api/documents.ts';
-import { briefText, newestFirst } from '../ring/history/overview.ts';
-import { writtenEvent } from '../ring/history/record.ts';
+import { historyEntries } from '../ring/history/entries.ts';
+import { entryText } from '../ring/history/entry.ts';
+import { LIMIT_MAX, writtenEvent } from '../ring/history/record.ts';
 import { ask } from './ask.ts';
 import { useNamed } from './ring-map.tsx';
 import { timeText } from './words.ts';
 
 const FIRST = 10;
 const MORE = 5;
+/** More than an event has on average, so that the oldest entry that is shown has all its records. */
+const RECORDS_PER_ENTRY = 30;
 
 /** `version` changes when there may be new events. */
 export function History({ version }: { readonly version: string }) {
   const [text, setText] = useState('');
-  const [limit, setLimit] = useState(FIRST);
+  const [shown, setShown] = useState(FIRST);
   const [history, setHistory] = useState<HistoryDocument | null>(null);
   const [failure, setFailure] = useState<string | null>(null);
+  // The search is for the words that the page shows, which no single record has.
+  const limit = Math.min(LIMIT_MAX, text === '' ? shown * RECORDS_PER_ENTRY : Infinity);
   useEffect(() => {
     let isCurrent = true;
-    const query = new URLSearchParams({ limit: String(limit), text });
-    void ask<HistoryDocument>(`history?${query.toString()}`).then((answer) => {
+    void ask<HistoryDocument>(`history?limit=${String(limit)}`).then((answer) => {
       if (!isCurrent) return;
       setFailure(answer.ok ? null : answer.message);
       if (answer.ok) setHistory(answer.value);
@@ -27,13 +31,20 @@ export function History({ version }: { readonly version: string }) {
     return () => {
       isCurrent = false;
     };
-  }, [text, limit, version]);
+  }, [limit, version]);
   const named = useNamed();
-  const records = (history?.events ?? []).map((one) => ({
-    ...one,
-    event: writtenEvent(one.event, one),
-  }));
-  const events = newestFirst(records);
+  const records = history?.events;
+  const entries = useMemo(
+    () =>
+      historyEntries(
+        records?.map((one) => ({ ...one, event: writtenEvent(one.event, one) })) ?? [],
+      ),
+    [records],
+  );
+  const words = text.toLowerCase().split(' ');
+  const events = entries.filter((entry) =>
+    words.every((word) => word === '' || named(entryText(entry)).toLowerCase().includes(word)),
+  );
   return (
     <section aria-labelledby="history">
       <header>
@@ -50,17 +61,22 @@ export function History({ version }: { readonly version: string }) {
       {failure !== null && <p class="error">{failure}</p>}
       {history !== null && events.length === 0 && <p>No event {text !== '' && 'matches'} yet.</p>}
       <ol class="events">
-        {events.map((event) => (
-          <li key={event.number} class={event.outcome === 'failed' ? 'error' : ''}>
-            <time dateTime={new Date(event.timeEpochMs).toISOString()}>
-              {timeText(event.timeEpochMs, Date.now())}
-            </time>{' '}
-            {briefText(event, named)}
-          </li>
-        ))}
+        {events
+          .slice(-shown)
+          .toReversed()
+          .map(({ number, timeEpochMs, text: what, detail, isTrouble }) => (
+            <li key={number}>
+              <time dateTime={new Date(timeEpochMs).toISOString()}>
+                {timeText(timeEpochMs, Date.now())}
+              </time>{' '}
+              <p class={isTrouble ? 'error' : ''}>
+                {named(what)} {detail !== '' && <small>{named(detail)}</small>}
+              </p>
+            </li>
+          ))}
       </ol>
-      {records.length === limit && (
-        <button type="button" onClick={() => setLimit(limit * MORE)}>
+      {(events.length > shown || records?.length === limit) && (
+        <button type="button" onClick={() => setShown(shown * MORE)}>
           Show more
         </button>
       )}

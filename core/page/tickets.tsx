@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 import type { OperationDocument } from '../api/documents.ts';
 import type { ReportedFinding, Origin, Readiness } from '../ring/view/explanation.ts';
-import { askerText } from '../ring/history/record-text.ts';
+import { askedText, askerOf } from '../ring/history/asker.ts';
 import { outlookText } from '../ring/view/outlook-text.ts';
 import { useClock } from './clock.ts';
 import { Databases } from './databases.tsx';
@@ -140,7 +140,7 @@ function Past({ since, nowMs }: { readonly since: Origin | null; readonly nowMs:
     <>
       <p class="since">
         {timeText(epochMs, nowMs)}:{' '}
-        {by === undefined ? message : `${happened[event] ?? event} by ${named(askerText(by))}`}
+        {by === undefined ? message : `${happened[event] ?? event}${named(askedText(askerOf(by)))}`}
       </p>
       {lastDrill !== undefined && (
         <p class={lastDrill.isDone ? 'since' : 'since warning'}>

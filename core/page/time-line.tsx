@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { TimeLineDocument } from '../api/page-documents.ts';
 import { ask } from './ask.ts';
 import { useClock } from './clock.ts';
+import { askerOf, isFailover } from '../ring/history/asker.ts';
 import { lineWithin, type Period, type TicketLine as Drawn } from '../ring/history/time-line.ts';
 import { LONGEST_MS, openingPeriodMs, periods, SHORTEST_MS } from './periods.ts';
 import { useNamed, useSign } from './ring-map.tsx';
@@ -217,7 +218,7 @@ function SpanView({ span, text, from, until, isMarked }: SpanProps) {
 
 /** A ticket that moves because its service has failed is a failover, too. `ring`: the cause is unknown. */
 function markOf({ event, by }: Span): string {
-  if (/^failover\b/.test(by)) return '▲';
+  if (isFailover(askerOf(by))) return '▲';
   return event === 'move' ? '◆' : by === 'ring' ? '' : '●';
 }
 

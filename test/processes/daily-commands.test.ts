@@ -88,7 +88,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
       text: expect.stringContaining('t is at lyon'),
     });
     expect((await geo(1, 'history --site lyon')).text).toMatch(
-      /t: moved to lyon, term \d+, by \S+ \(/,
+      /t: moved from paris to lyon by root/,
     );
   });
 

@@ -122,7 +122,14 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
 
   test('as text, as csv and over HTTP it is the same', async () => {
     const events = await eventsAt(3);
-    const text = await history(3, TICKET);
+    const story = (await history(3, TICKET)).stdout.trimEnd().split('\n');
+    const [first, second] = [ring.addressOf(1), ring.addressOf(2)];
+    expect(story).toEqual([
+      expect.stringContaining(`granted to ${first} by an operator at`),
+      expect.stringContaining(`failover from ${first} to ${second}`),
+      expect.stringContaining(`revoked at ${second} by an operator at`),
+    ]);
+    const text = await history(3, TICKET, '--full');
     expect(text, text.stderr).toMatchObject({ code: 0 });
     expect(text.stdout.trimEnd().split('\n')).toHaveLength(events.length);
     expect(text.stdout).toContain(`${TICKET}: granted to ${ring.addressOf(2)}`);

@@ -319,10 +319,10 @@ describeWith(['linux', 'geobooth-build'], 'a move', () => {
 
       await waitUntil('the history to have both drills', async () => {
         const { stdout } = await geo(['booth', 'history', TICKET, ...at(ring, 3)]);
-        const drills = stdout.split('\n').filter((line) => line.includes(': drill '));
+        const drills = stdout.split('\n').filter((line) => /: (?:a )?drill by /.test(line));
         expect(drills, stdout).toEqual([
-          expect.stringMatching(/drill at 127\.0\.117\.2, by root .*target 60 s, met/),
-          expect.stringMatching(/drill failed, by root .*was restarted/),
+          expect.stringMatching(/drill by root.* ran at 127\.0\.117\.2 .*target 60 s, met/),
+          expect.stringMatching(/drill by root has failed: .*was restarted/),
         ]);
         return drills;
       });

@@ -77,7 +77,10 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     expect(await faults()).toEqual([]);
     await ring.killDaemon(1);
     await heldBy(page, 2);
-    await page.getByText('by failover').first().waitFor(LONG);
+    const failover = `failover from ${address(1)} to ${address(2)}; down for`;
+    await page.locator('.events li', { hasText: failover }).waitFor(LONG);
+    await page.locator('.resources li', { hasText: 'second started' }).waitFor(LONG);
+    expect(await page.getByRole('radio', { name: '5 min' }).isChecked()).toBe(true);
   });
 
   test('a move tells first what it does, and shows in eight tabs over one stream', async () => {

@@ -294,7 +294,9 @@ function revokeOf(
   observed: Observed,
   successor: string | undefined,
 ): HistoryDraft {
-  const draft = draftOf(observed, 'revoke', standing.kind === 'held' ? standing.site : null);
+  const seen = draftOf(observed, 'revoke', standing.kind === 'held' ? standing.site : null);
+  // To the ring, the revoke of an automatic move can look like an operator's. Only `by` says who asked.
+  const draft = { ...seen, why: seen.why.replace('an operator revoked it', 'it was revoked') };
   const asker = ask?.change === 'revoke' ? askerIn(ask) : {};
   return successor === undefined
     ? { ...draft, by: 'operator', ...asker }

@@ -91,17 +91,21 @@ function follow(before: WatchedService | undefined, scene: Scene): WatchedServic
   // A resource that was added, or that is disabled while the others run, is no outage.
   const counts = (one: Resource): boolean =>
     before === undefined || before.record.site !== ticket.leader || before.record.open !== null
-      ? one.isSwitchedOff !== true
+      ? !isDisabled(one)
       : before.record.resources.includes(one.id);
   if (
     holder !== undefined &&
     held?.isHeldHere === true &&
     held.resources.some(isUp) &&
-    held.resources.every((one) => isUp(one) || one.isSwitchedOff === true || !counts(one))
+    held.resources.every((one) => isUp(one) || isDisabled(one) || !counts(one))
   )
     return whileUp(before, { holder, held }, scene);
   return before?.record.open === null ? whileInDoubt(before, scene) : before;
 }
+
+/** `geo apply` disables a resource to restart it, which is an outage. Reports have that reason only as text. */
+const isDisabled = ({ isSwitchedOff, reason }: Resource): boolean =>
+  isSwitchedOff === true && !reason.includes('geo apply has stopped it for a change');
 
 function whileInDoubt(before: WatchedService, scene: Scene): WatchedService {
   const { record } = before;
@@ -233,7 +237,7 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
     .find((one) => one.ticket === ticket.ticket);
   if (move !== undefined)
     return {
-      why: `a move from ${move.from} to ${move.to} by ${move.user}`,
+      why: `a move from ${move.from} to ${move.to} by ${move.user}${standbyText(report, site)}`,
       isPlanned: move.user !== 'failover',
     };
   if (ticket.successor !== undefined)
@@ -248,6 +252,11 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
     ? stopIn(report, site)
     : { why: `a planned stop at ${site}, for ${scene.change}`, isPlanned: true };
 }
+
+const standbyText = (report: SiteTicketReport | undefined, site: string): string =>
+  report?.obstacles.some(({ code }) => code === 'site-standby') === true
+    ? `, while ${site} was in standby`
+    : '';
 
 function faultIn(
   { release, resources }: SiteTicketReport,

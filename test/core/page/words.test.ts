@@ -1,6 +1,8 @@
 /** What the page calls a state that people have to understand at a glance. */
 import { expect, test } from 'vitest';
 import { isMoving, leftText, timeText, wordsOf } from '../../../core/page/words.ts';
+import { headline } from '../../../core/page/headline.ts';
+import { openingPeriodMs } from '../../../core/page/periods.ts';
 import { readiness } from '../../../core/ring/view/explain.ts';
 import { knowledgeOf, TICKET, unreachable, type KnowledgePlan } from '../ring/view/knowledge.ts';
 
@@ -27,4 +29,32 @@ test('a countdown ends at 0, and a time names its day unless it is today', () =>
   const noon = new Date(2026, 11, 21, 12, 0, 5).getTime();
   expect(timeText(noon, noon)).toBe('12:00:05');
   expect(timeText(noon, noon + 86_400_000)).toMatch(/^Mon,? 21 Dec, 12:00$/);
+});
+
+test('the headline names the service that is down before those that are only unprotected', () => {
+  const ring = readiness(knowledgeOf());
+  const [up] = ring.tickets;
+  const verdict = { state: 'down', weight: 'error', text: '' };
+  const tickets = [
+    { ...up, ticket: 'a', level: 'unprotected' },
+    { ...up, ticket: 'b', level: 'down', verdict },
+    { ...up, ticket: 'c', level: 'unprotected' },
+    { ...up, ticket: 'd' },
+  ] as typeof ring.tickets;
+  expect(headline({ ...ring, tickets })).toEqual([
+    { text: 'b is down', tone: 'error' },
+    { text: '2 of 4 tickets are up, but unprotected', tone: 'warning' },
+  ]);
+  expect(headline(ring)).toEqual([{ text: `${TICKET} is up`, tone: 'good' }]);
+});
+
+test.each([
+  [[2], 5],
+  [[3000, 40, 2], 60],
+  [[9000, 300], 1440],
+  [[], 43_200],
+])('after changes %j minutes ago, the timeline opens on %i minutes', (agos, minutes) => {
+  const now = 1e12;
+  const changes = agos.map((ago) => now - ago * 60_000);
+  expect(openingPeriodMs(changes, now)).toBe(minutes * 60_000);
 });

@@ -78,7 +78,7 @@ describeWith(needs, 'a handover as operators see it', () => {
     await done(one, 'rm /etc/systemd/system/multi-user.target.wants/booth@booth.service');
     await hosts.cutPower(one);
     for (const host of [two, arbitrator]) {
-      await says(host, 'geo history db', /cluster1-node1.* by expiry/);
+      await says(host, 'geo history db', /db: lost by cluster1-node1/);
       await says(host, firstLine, /^db unknown: automatic failover is paused/);
       await says(host, 'geo status', /geo grant db cluster2-node1 --force/);
     }

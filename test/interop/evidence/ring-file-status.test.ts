@@ -71,7 +71,7 @@ describeWith([...labNeeds], 'the status of a ring with a file', () => {
   test('a planned restart is no failure, and the run is in the history', SLOW, async () => {
     ring.save(text.replace('/run/fail', '/run/failure'));
     await ring.apply(paris, '--force');
-    await eventually(cloud, 'geo history web').toMatch(/it was down for .*a planned stop/);
+    await eventually(cloud, 'geo history web').toMatch(/geo apply .*; web was down for /);
     const { events } = await ring.geo(cloud, 'history web');
     expect(events.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
     expect(events.findLast(({ change }) => change)).toMatchObject({
@@ -108,7 +108,7 @@ describeWith([...labNeeds], 'the status of a ring with a file', () => {
     await eventually(lyon, 'geo status --check').toMatch(
       /^WARNING: web up at lyon.*next: paris \(app has failed 2 times there/,
     );
-    await eventually(cloud, 'geo history web').toMatch(/web: handed over, term \d+, by root/);
+    await eventually(cloud, 'geo history web').toMatch(/web: moved from paris to lyon by root/);
     await ring.say(paris, 'geo resource cleanup app');
     await ring.untilProtected(cloud, 'lyon');
   });

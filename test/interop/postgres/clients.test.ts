@@ -143,7 +143,7 @@ kill -9 $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)`,
       /^db up at cluster1-node1.*UNPROTECTED.*could not access file "missing"/,
     );
     expect(await hosts.say(one, 'geo history')).toMatch(
-      /moved to cluster1-node1, term \d+, by failover/,
+      /failover from cluster2-node1 to cluster1-node1/,
     );
   });
 });

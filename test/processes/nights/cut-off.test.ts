@@ -183,9 +183,8 @@ describeWith(needs, 'nights of a member by itself', () => {
         `${name} to remember who took the ticket, and that nobody asked for it`,
         async () => {
           const { stdout } = await geo(name, 'booth', 'history', TICKET);
-          const taken = 'granted to site2, term \\d+, by failover';
           // The member that was cut off learns from the new holder why it has the ticket.
-          const isTold = new RegExp(taken).test(stdout) && !/granted to .*by ring/.test(stdout);
+          const isTold = /failover from \S+ to site2/.test(stdout) && !stdout.includes('passed');
           if (isTold) return true;
           throw new Error(stdout);
         },

@@ -82,7 +82,7 @@ export async function askSurfacesAt(place: Place, ticket = TICKET): Promise<Surf
   const [doctor, move, history, list] = await Promise.all([
     geo('doctor', ...self),
     geo('booth', 'ticket', 'move', ticket, '--dry-run'),
-    geo('booth', 'history', ticket).then(lastEventOfTicket),
+    geo('booth', 'history', ticket, '--full').then(lastEventOfTicket),
     run('booth', ['list', '-c', config, '-s', address]),
   ]);
   const names = parsed<StatusDocument>(statusJson.stdout)?.readiness?.memberNames ?? {};

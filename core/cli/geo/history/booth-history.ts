@@ -23,7 +23,9 @@ import {
 } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { addressOfSite } from '../ticket/ticket-and-site.ts';
-import { historyCsv, historyLines } from './history-text.ts';
+import { entryLines, historyCsv, historyLines } from './history-text.ts';
+import { chooseEntries, historyEntries } from '../../../ring/history/entries.ts';
+import type { Entry } from '../../../ring/history/entry.ts';
 import { epochSNamed, TIME_FORM } from '../../../host/named-time.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { waitingDrafts } from '../../../daemon/history/waiting-events.ts';
@@ -40,27 +42,46 @@ export async function boothHistory(call: Call, terminal: Terminal): Promise<Exit
     site: site === undefined ? null : await addressOfSite(site),
   });
   if (!choice.ok) return tellErrors(terminal, [choice.error]);
-  const found = await findHistory(call, choice.value);
+  const isFolded = call.format === 'text' && !call.flags.has('--full');
+  // An entry needs all its records, also those of other sites and of earlier times.
+  const all = { ticket, site: null, sinceEpochMs: null, limit: LIMIT_MAX };
+  const found = await findHistory(call, isFolded ? all : choice.value);
   if (!found.ok) return tellErrors(terminal, found.error);
   const { records, faults } = found.value;
-  const elsewhere = found.value.elsewhere.filter(isShownWith(records, choice.value));
+  const entries = isFolded ? chooseEntries(historyEntries(records), choice.value) : null;
+  const elsewhere = found.value.elsewhere.filter(isShownWith(entries ?? records, choice.value));
   const more = elsewhere.length === 0 ? {} : { elsewhere };
   if (call.format === 'json') printJson(terminal, { events: records, faults, ...more });
   else if (call.format === 'csv') terminal.out(historyCsv(records));
-  else if (records.length > 0)
-    printAnswerText(terminal, historyLines(records, await knownNames(call)));
-  else tell(terminal, 'info', await emptyText(call, ticket));
+  else await printLines(call, terminal, { records, entries, choice: choice.value });
   for (const run of elsewhere) tell(terminal, 'info', elsewhereText(run, call));
   tellErrors(terminal, found.value.doubts);
   return faults.length === 0 ? exitCode.success : tellErrors(terminal, faults);
 }
 
+interface Listing extends Pick<WholeHistory, 'records'> {
+  /** null: the records are shown as they are stored. */
+  readonly entries: readonly Entry[] | null;
+  readonly choice: HistoryChoice;
+}
+
+async function printLines(call: Call, terminal: Terminal, listing: Listing): Promise<void> {
+  const { records, entries, choice } = listing;
+  if ((entries ?? records).length > 0) {
+    const names = await knownNames(call);
+    const text = entries === null ? historyLines(records, names) : entryLines(entries, names);
+    return printAnswerText(terminal, text);
+  }
+  const hint = chooseRecords(records, choice).length === 0 ? '' : '; --full shows all records';
+  tell(terminal, 'info', `${await emptyText(call, choice.ticket)}${hint}`);
+}
+
 /** Times before the first event of a list that was cut short do not matter. */
 function isShownWith(
-  records: WholeHistory['records'],
+  events: readonly Pick<Entry, 'timeEpochMs'>[],
   { sinceEpochMs, limit }: HistoryChoice,
 ): (run: RunElsewhere) => boolean {
-  const fromEpochMs = records.length === limit ? records[0]?.timeEpochMs : sinceEpochMs;
+  const fromEpochMs = events.length === limit ? events[0]?.timeEpochMs : sinceEpochMs;
   return ({ untilEpochMs }) => untilEpochMs >= (fromEpochMs ?? 0);
 }
 

@@ -1,10 +1,18 @@
 /** Prints the history of tickets as text for people and as CSV for programs. */
 import type { HistoryRecord } from '../../../ring/history/record.ts';
+import { entryText, type Entry } from '../../../ring/history/entry.ts';
 import { recordText } from '../../../ring/history/record-text.ts';
 import { withNames, type MemberNames } from '../../../ring/view/member-names.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 
-/** One line per event: number, local time, what happened, who asked for it, why. */
+/** One line per event: local time, what happened, who asked for it, how long the service was down, why. */
+export const entryLines = (entries: readonly Entry[], names: MemberNames): string =>
+  entries
+    .map((one) => `${localTimeText(one.timeEpochMs)}  ${withNames(names, entryText(one))}`)
+    .map((line) => `${line.replaceAll('\n', '\\n')}\n`)
+    .join('');
+
+/** One line per record: number, local time, what happened, who asked for it, why. */
 export const historyLines = (records: readonly HistoryRecord[], names: MemberNames = {}): string =>
   records.map((record) => `${lineOf(record, names).replaceAll('\n', '\\n')}\n`).join('');
 

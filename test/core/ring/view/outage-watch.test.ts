@@ -94,6 +94,26 @@ test.each<[string, KnowledgePlan[]]>([
   expect(outagesIn(plans)).toEqual([]);
 });
 
+test.each([
+  ['geo apply has stopped it for a change, and it starts again automatically', [10_000]],
+  ['it is disabled (target-role=Stopped)', []],
+])('one of two resources is switched off: %s', (reason, downtimes) => {
+  const both = (web: Partial<Resource>) =>
+    at(
+      1,
+      {},
+      {
+        resources: [
+          { ...up, id: 'vip' },
+          { ...up, ...web },
+        ],
+      },
+    );
+  const off = both({ state: 'stopped', isSwitchedOff: true, reason });
+  const ended = outagesIn([both({}), off, both(again)]).filter((one) => one.event === 'service-up');
+  expect(ended.map(({ fields }) => fields['downMs'])).toEqual(downtimes);
+});
+
 test.each<[string, Partial<Resource>, string | null, boolean]>([
   ['a restart during a run', again, 'geo apply', true],
   ['a stop during a run', { state: 'stopping' }, 'geo apply', true],
