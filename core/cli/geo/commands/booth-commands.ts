@@ -213,6 +213,7 @@ const daemonCommands: readonly Command[] = [
       '--site',
       '--since',
       '--limit',
+      '--full',
       '--output-format',
       '--node',
       '--known-hosts',
