@@ -16,6 +16,14 @@ export function nearest(word: string, candidates: readonly string[]): string | n
   return best;
 }
 
+/** `; did you mean "db"?` for a name that users have chosen, such as that of a ticket. Empty if it is known, or unlike all of them. */
+export function nameHint(name: string, known: Iterable<string>): string {
+  const names = [...known];
+  const plain = names.map((one) => one.toLowerCase().replaceAll('_', '-'));
+  const meant = names.includes(name) ? undefined : names[plain.indexOf(nearest(name, plain) ?? '')];
+  return meant === undefined ? '' : `; did you mean "${meant}"?`;
+}
+
 /** How many letters to insert, delete, replace or swap with their neighbour to turn `a` into `b`. */
 export function editDistance(a: string, b: string): number {
   // An extra row and column of large distances avoids special cases at the borders.

@@ -24,7 +24,7 @@ import {
 import { checkSkippedSites } from './skipped-sites.ts';
 import { stanzasIn } from './ticket-stanzas.ts';
 import { findTransfers } from './transfers.ts';
-import { addUnlisted } from './unlisted.ts';
+import { addUnlisted, mistypedIgnores } from './unlisted.ts';
 
 export function planRing(input: WithKinds & PlanInput): RingPlan {
   const plan = emptyPlan();
@@ -50,6 +50,7 @@ export function planRing(input: WithKinds & PlanInput): RingPlan {
     );
   planRemovedTickets(input, text, transfers, plan);
   addUnlisted(input, plan);
+  plan.problems.push(...mistypedIgnores(input, plan));
   return plan;
 }
 

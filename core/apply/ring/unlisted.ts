@@ -1,5 +1,5 @@
 /** Finds what a ring has beyond its file. `geo apply` leaves it alone, and `geo diff` shows it. */
-import { warning } from '../../base/problem.ts';
+import { warning, type Problem } from '../../base/problem.ts';
 import type { Part, WantedSite, Values } from '../model.ts';
 import { dataResourceId, kindFor } from '../model.ts';
 import { dataSettingParts, keyOfPart, partOf, differenceAbout } from '../parts.ts';
@@ -15,6 +15,7 @@ import {
   type SurveyedMember,
 } from './plan.ts';
 import { stanzasIn } from './ticket-stanzas.ts';
+import { nameHint } from '../../base/spelling.ts';
 
 export function addUnlisted(input: PlanInput, plan: RingPlan): void {
   const { ignored, tickets } = input.file;
@@ -58,6 +59,29 @@ export function addUnlisted(input: PlanInput, plan: RingPlan): void {
         ),
       );
   }
+}
+
+/** `ignore` may name what does not exist yet, so only a name that resembles something that it would have covered is reported. */
+export function mistypedIgnores(input: PlanInput, { differences }: RingPlan): readonly Problem[] {
+  const uncovered = differences.flatMap(({ state, name }) =>
+    state === 'removed' || state === 'unlisted' ? name : [],
+  );
+  if (uncovered.length === 0) return [];
+  const existing = new Set(
+    sitesOf(input)
+      .flatMap((site) => [
+        ...serviceParts(input, site),
+        ...unequalParts(input, site),
+        ...(surveyedCluster(site)?.found.others ?? []),
+      ])
+      .map((part) => ignoredName(input, part)),
+  );
+  return input.file.ignored.flatMap((name) => {
+    const hint = existing.has(name) ? '' : nameHint(name, uncovered);
+    return hint === ''
+      ? []
+      : warning('apply-value', `ignore lists "${name}", which no site has${hint}`);
+  });
 }
 
 /** Under `ignore`, data has the name of its resource. */

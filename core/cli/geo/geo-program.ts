@@ -1,7 +1,7 @@
 /** geo, the operator's command: pcs's words and grammar, with `geo` for `pcs`. */
 import { TASK_COMMAND } from '../../api/task-routes.ts';
 import { runLine } from '../terminal/run-program.ts';
-import type { Terminal } from '../terminal/terminal.ts';
+import { tellErrors, type Terminal } from '../terminal/terminal.ts';
 import type { Call, Command, Program } from '../terminal/command.ts';
 import { applyCommands, taskCommand } from './commands/apply-commands.ts';
 import { boothCommands } from './commands/booth-commands.ts';
@@ -96,9 +96,12 @@ async function runWithNames(call: Call, terminal: Terminal): Promise<number> {
   const isNaming = (['--node', '--site', '--to'] as const).some((flag) => flags.has(flag));
   if (!isNaming && (command.memberAt ?? command.hostAt) === undefined)
     return command.run(call, terminal);
-  const { withAddresses, namingTerminal } = await import('./ring-queries/named-call.ts');
+  const { withAddresses, mistypedMember, namingTerminal } =
+    await import('./ring-queries/named-call.ts');
   const shown = command.showsNames === true ? await namingTerminal(call, terminal) : terminal;
-  return command.run(await withAddresses(call), shown);
+  const addressed = await withAddresses(call);
+  const mistake = await mistypedMember(addressed);
+  return mistake === null ? command.run(addressed, shown) : tellErrors(terminal, [mistake]);
 }
 
 /** What the shells' scripts of `geo completion` ask; nobody types it. */

@@ -4,6 +4,7 @@ import { warning, type Problem } from '../../base/problem.ts';
 import type { LocalSettings } from './local-config.ts';
 import type { RingConfig } from './model.ts';
 import type { Code } from '../../base/codes.ts';
+import { nameHint } from '../../base/spelling.ts';
 
 /** `file`: NAME.local.conf, for the warnings. */
 export function withLocalConfig(
@@ -56,4 +57,9 @@ const straysOf = (
 ): readonly string[] =>
   config.tickets.some(({ name }) => name === ticket)
     ? sites.filter((site) => siteId(config, site) === null).map((site) => `site ${site}`)
-    : [`ticket "${ticket}"`];
+    : [
+        `ticket "${ticket}"${nameHint(
+          ticket,
+          config.tickets.map(({ name }) => name),
+        ).replace(/^; (.*)/, ' ($1)')}`,
+      ];

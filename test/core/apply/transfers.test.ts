@@ -223,3 +223,17 @@ test('a ticket that replaces another is granted in the round that adds it to boo
   expect(kinds({ steps: round })).toEqual(['activate', 'change', 'change', 'grant']);
   expect(plan.differences.find(({ kind }) => kind === 'grant').remark).toContain('lyon');
 });
+
+test.each([
+  ['websiet', ['apply-value']],
+  ['website', []],
+  ['fence-device', []],
+])('ignore: %s is reported only if it resembles what it fails to cover', (name, codes) => {
+  const tickets = (resources: string) =>
+    `${MEMBERS}tickets: { web: { resources: [${resources}] } }\n`;
+  const { next: root } = planned(
+    cibWith(),
+    wanted(tickets('{ name: website, agent: ocf:geobooth:dummy }')),
+  );
+  expect(ringPlan(`${tickets('')}ignore: [${name}]`, [{ root }, { root }]).codes).toEqual(codes);
+});

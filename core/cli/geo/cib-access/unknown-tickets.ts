@@ -5,9 +5,9 @@ import { attribute, type XmlElement } from '../../../cluster/xml/element.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { ringTickets } from '../../../client/here/ring-tickets.ts';
-import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import type { Call } from '../../terminal/command.ts';
 import type { Flags } from '../../terminal/options.ts';
+import { nameHint } from '../../../base/spelling.ts';
 
 /** Prints the warnings, except for a file (`-f`) without a named ring, which may belong to another ring. */
 export async function noteUnknownTickets(
@@ -38,7 +38,13 @@ export async function unknownTickets(
   return unknown.map((ticket) =>
     warning(
       'edit-unknown',
-      `ticket "${ticket}" is in no booth.conf of this host, so its resources do not run (known tickets: ${others})${ticketHint(ticket, known)}`,
+      `ticket "${ticket}" is in no booth.conf of this host, so its resources do not run (known tickets: ${others})${nameHint(ticket, known)}`,
     ),
   );
+}
+
+/** Adds the likely name to the error of a command about a ticket that the ring does not have. */
+export async function withTicketHint(here: Here, ticket: string, found: Problem): Promise<Problem> {
+  const known = (await here.usableFile()).config?.tickets.map(({ name }) => name) ?? [];
+  return { ...found, message: `${found.message}${nameHint(ticket, known)}` };
 }

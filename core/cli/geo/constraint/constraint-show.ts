@@ -1,5 +1,5 @@
 /** Lists constraints, all or those of one kind, and the constraints that name a resource. */
-import { problem } from '../../../base/problem.ts';
+import { problem, warning, type Problem } from '../../../base/problem.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { constraintsOf, hasSets } from '../../../cluster/cib/edit/constraint.ts';
 import { idOf, withSection } from '../../../cluster/cib/edit/document.ts';
@@ -19,6 +19,8 @@ import { constraintKinds, constraintLines, type ConstraintKind } from './constra
 import { indented, textOfLines } from '../output/indented.ts';
 import { showCib } from '../cib-access/show-cib.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
+import { unknownResources } from '../../../cluster/cib/edit/meta.ts';
+import { isNode, unknownNode } from '../../../cluster/cib/edit/node.ts';
 
 /** Lists constraints; `--full` adds ids. */
 export async function constraintShow(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -41,9 +43,23 @@ export async function constraintShow(call: Call, terminal: Terminal): Promise<Ex
     text: ({ root }) => textOfLines(constraintLines(chosen(root), kinds, isFull)),
     json: ({ root }) => constraintsJson(chosen(root), kinds),
     cmd: ({ root }) => commandsText(constraintCommandsOf(chosen(root), kinds)),
-    warnings: ({ root }) => (kinds.includes('ticket') ? readCib(root).unguarded : []),
+    warnings: ({ root }) => [
+      ...(kinds.includes('ticket') ? readCib(root).unguarded : []),
+      ...unknownNames(root, by, names),
+    ],
   });
 }
+
+/** Only warnings, because pcs prints an empty list for such a name, and succeeds. */
+const unknownNames = (
+  root: XmlElement,
+  by: string | undefined,
+  names: readonly string[],
+): readonly Problem[] =>
+  (by === 'nodes'
+    ? names.filter((name) => !isNode(root, name)).map((name) => unknownNode(root, name))
+    : unknownResources(root, names)
+  ).map((message) => warning('edit-unknown', message));
 
 /** The document with only the constraints that name one of these resources or nodes. */
 const locationsOf = (root: XmlElement, by: string, names: readonly string[]): XmlElement =>
@@ -89,5 +105,6 @@ export async function constraintReferences(call: Call, terminal: Terminal): Prom
         ]),
       ),
     json: ({ root }) => ({ references: found(root) }),
+    warnings: ({ root }) => unknownNames(root, 'resources', call.words),
   });
 }

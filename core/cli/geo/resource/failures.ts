@@ -1,8 +1,8 @@
 /** Forgets failures of resources (`geo resource cleanup|refresh`) and shows how many there are (`failcount`). */
-import { problem } from '../../../base/problem.ts';
+import { problem, warning } from '../../../base/problem.ts';
 import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 import { forgetFailures, primitiveIds } from '../../../cluster/cib/edit/forget-failures.ts';
-import { unknownResource } from '../../../cluster/cib/edit/meta.ts';
+import { unknownResource, unknownResources } from '../../../cluster/cib/edit/meta.ts';
 import { failCount } from '../../../cluster/cib/fail-count.ts';
 import { scoreText } from '../../../cluster/cib/value.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
@@ -37,7 +37,7 @@ export async function resourceCleanup(call: Call, terminal: Terminal): Promise<E
   if (unknown.length > 0) {
     return tellErrors(
       terminal,
-      unknown.map((id) => problem('edit-unknown', unknownResource(id))),
+      unknown.map((id) => problem('edit-unknown', unknownResource(root, id))),
     );
   }
   const resources = [...primitiveIds(root, call.words), ...deleted];
@@ -83,6 +83,8 @@ export async function failcountShow(call: Call, terminal: Terminal): Promise<Exi
   return showCib(call, terminal, {
     text: ({ root }) => textOfLines(countLines(countsIn(root, call.words), call.words)),
     json: ({ root }) => ({ failcounts: countsIn(root, call.words) }),
+    warnings: ({ root }) =>
+      unknownResources(root, call.words).map((text) => warning('edit-unknown', text)),
   });
 }
 

@@ -7,10 +7,11 @@ import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readOperations, readParameters, readResourceWords } from './resource-words.ts';
 import { changeCib } from '../cib-access/change-cib.ts';
-import type { ExitCode } from '../../../client/exit-code.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { type Problem, warning } from '../../../base/problem.ts';
 import { createTiedResource } from '../../../client/cluster/tied-resource.ts';
+import { noteUnknownTickets } from '../cib-access/unknown-tickets.ts';
+import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 
 /** Adds a resource. */
 export function resourceCreate(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -61,7 +62,10 @@ async function create(
   };
   tellErrors(terminal, deepMonitors(wanted));
   const [ticket, isForced] = [call.flags.get('--ticket'), call.flags.has('--force')];
-  return changeCib(call, terminal, createTiedResource(wanted, ticket, isForced));
+  const exit = await changeCib(call, terminal, createTiedResource(wanted, ticket, isForced));
+  if (exit === exitCode.success && ticket !== undefined)
+    await noteUnknownTickets(call, [ticket], terminal);
+  return exit;
 }
 
 /** pcs adds these too, and this command creates the same XML. */

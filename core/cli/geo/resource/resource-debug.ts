@@ -12,6 +12,7 @@ import type { ExitCode } from '../../../client/exit-code.ts';
 import { shellWord } from '../cib-access/command-lines.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { momentHere } from '../../../host/named-time.ts';
+import { unknownResources } from '../../../cluster/cib/edit/meta.ts';
 
 /** Always returns 1, as nothing is done. */
 export async function resourceDebug(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -23,7 +24,9 @@ export async function resourceDebug(call: Call, terminal: Terminal): Promise<Exi
   const { cib } = readCib(source.value.root, momentHere());
   const found = primitivesOf(cib).find(({ primitive }) => primitive.id === id);
   if (found === undefined) {
-    const message = `"${id}" is not a primitive; for a group or clone, name a resource inside it`;
+    const [
+      message = `"${id}" is not a primitive; for a group or clone, name a resource inside it`,
+    ] = unknownResources(source.value.root, [id]);
     return tellErrors(terminal, [problem('edit-unknown', message)]);
   }
   const verb = call.verb.at(-1) ?? '';

@@ -29,7 +29,8 @@ export async function resourceMove(call: Call, terminal: Terminal): Promise<Exit
   if (!source.ok) return tellErrors(terminal, source.error);
   const { root, isFile, isPacemaker } = source.value;
   const found = findResource(root, id);
-  if (found === null) return tellErrors(terminal, [problem('edit-unknown', unknownResource(id))]);
+  if (found === null)
+    return tellErrors(terminal, [problem('edit-unknown', unknownResource(root, id))]);
   if (isPacemaker === true && nodesOf(root).length > 1) {
     const { moveAmongNodes } = await import('./node-move.ts');
     return moveAmongNodes(call, terminal, root);

@@ -28,7 +28,8 @@ export async function resourceRestart(call: Call, terminal: Terminal): Promise<E
   if (!source.ok) return tellErrors(terminal, source.error);
   const { root } = source.value;
   const found = findResource(root, id);
-  if (found === null) return tellErrors(terminal, [problem('edit-unknown', unknownResource(id))]);
+  if (found === null)
+    return tellErrors(terminal, [problem('edit-unknown', unknownResource(root, id))]);
   const [{ cib }, ids] = [readCib(root), primitivesOf(root, id).map(idOf)];
   if (nodesOfResource(root, id).length === 0) {
     const why =

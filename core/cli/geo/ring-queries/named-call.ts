@@ -4,6 +4,8 @@ import { addressNamed, withNames, type MemberNames } from '../../../ring/view/me
 import type { Call } from '../../terminal/command.ts';
 import type { FlagName } from '../../terminal/options.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
+import { nameHint } from '../../../base/spelling.ts';
+import { problem, type Problem } from '../../../base/problem.ts';
 
 const memberFlags: readonly FlagName[] = ['--to', '-s', '--site'];
 
@@ -36,6 +38,44 @@ export async function withAddresses(typed: Call): Promise<Call> {
       [...flags].map(([flag, word]) => [flag, memberFlags.includes(flag) ? addressOf(word) : word]),
     ),
   };
+}
+
+/**
+ * The error for a word of the call that is almost the name of a member, and that DNS does not know either; null: it has
+ * none. The call has been through `withAddresses`.
+ */
+export async function mistypedMember(call: Call): Promise<Problem | null> {
+  const { words, flags, command } = call;
+  const host = await mistypedHost(call);
+  if (host !== null) return host;
+  const unresolved = [
+    words[command.memberAt ?? -1],
+    ...memberFlags.map((flag) => flags.get(flag)),
+  ].filter(mayBeName);
+  if (unresolved.length === 0) return null;
+  const names = Object.values(
+    flags.has('--node') ? await remoteNames(call) : await knownNames(call),
+  );
+  const written = await hostsInFile(call);
+  const word = unresolved.find(
+    (one) => !written.includes(one.toLowerCase()) && nameHint(one, names) !== '',
+  );
+  if (word === undefined) return null;
+  const { resolveHostName } = await import('../../../client/here/host-names.ts');
+  return (await resolveHostName(word)) === null
+    ? problem('member-unknown', `"${word}" is not a member${nameHint(word, names)}`)
+    : null;
+}
+
+async function mistypedHost(call: Call): Promise<Problem | null> {
+  const { words, flags, command } = call;
+  const word = flags.get('--node') ?? words[command.hostAt ?? -1];
+  if (!mayBeName(word)) return null;
+  const hint = nameHint(word, Object.values(await knownNames(call)));
+  if (hint === '') return null;
+  const { remotePeer } = await import('../../../client/find-peer.ts');
+  const peer = await remotePeer(word, flags.get('--known-hosts'));
+  return peer.ok ? null : { ...peer.error, message: `${peer.error.message}${hint}` };
 }
 
 /** A host name in booth.conf means the member that DNS says, whichever member reports that name. */

@@ -60,7 +60,9 @@ export async function resourceConfig(call: Call, terminal: Terminal): Promise<Ex
   let missing: readonly string[] = [];
   const noted = (source: CibSource): readonly XmlElement[] => {
     const found = chosen(source);
-    missing = call.words.filter((id) => !found.some((one) => idOf(one) === id));
+    missing = call.words
+      .filter((id) => !found.some((one) => idOf(one) === id))
+      .map((id) => unknownResource(source.root, id));
     return found;
   };
   const exit = await showCib(call, terminal, {
@@ -90,10 +92,10 @@ const skippedBundle = (bundle: XmlElement): Problem =>
     `bundle "${idOf(bundle)}" is skipped: geo has no commands for bundles; copy it with "geo cluster cib FILE"`,
   );
 
-const tellUnknown = (ids: readonly string[], terminal: Terminal): ExitCode =>
+const tellUnknown = (messages: readonly string[], terminal: Terminal): ExitCode =>
   tellErrors(
     terminal,
-    ids.map((id) => problem('edit-unknown', unknownResource(id))),
+    messages.map((message) => problem('edit-unknown', message)),
   );
 
 /** Fencing levels, which are listed below the fence devices. */
@@ -109,7 +111,9 @@ export async function resourceStatus(call: Call, terminal: Terminal): Promise<Ex
   const chosen = ({ root }: CibSource): readonly ShownState[] => {
     const ids = ofNoun(root, noun).map(idOf);
     const states = resourceStates(root).filter(({ id }) => ids.includes(id));
-    missing = call.words.filter((id) => named(states, [id]).length === 0);
+    missing = call.words
+      .filter((id) => named(states, [id]).length === 0)
+      .map((id) => unknownResource(root, id));
     return call.words.length === 0 ? states : named(states, call.words);
   };
   const none = noun === 'stonith' ? 'NO stonith devices configured' : 'NO resources configured';
@@ -147,7 +151,7 @@ async function utilizationShow(call: Call, terminal: Terminal): Promise<ExitCode
         .filter((one) => pairsIn(one, 'utilization').length > 0);
     }
     const found = findResource(root, only)?.element;
-    if (found === undefined) blame(unknownResource(only));
+    if (found === undefined) blame(unknownResource(root, only));
     else if (found.name !== 'primitive')
       blame(`${describe(found)} has no utilization of its own; name a primitive`);
     return found === undefined ? [] : [found];

@@ -30,6 +30,7 @@ import type { Call } from '../../terminal/command.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { epochSNamed, momentHere, TIME_FORM } from '../../../host/named-time.ts';
+import { nameHint } from '../../../base/spelling.ts';
 
 /** Exits with 1 if the CIB is unreadable or invalid, or if a node is unknown. */
 export async function simulateCluster(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -64,7 +65,7 @@ export async function simulateCluster(call: Call, terminal: Terminal): Promise<E
   const missing = [...leftOut(cib), ...otherwise, ...uncertain].map((what) =>
     warning('cib-unsupported', `the plan does not consider ${what}`),
   );
-  tellErrors(terminal, missing);
+  tellErrors(terminal, [...unusedTickets(cib, call, path), ...missing]);
   if (call.format === 'json') printJson(terminal, simulation);
   else terminal.out(renderSimulation(asked.value, simulation));
   return exitCode.success;
@@ -111,6 +112,29 @@ function refuseLarge(text: string, path: string): Problem | null {
   if (count <= PRIMITIVES_MAX) return null;
   const message = `${path} is too large to simulate: ${count} primitives, the limit is ${PRIMITIVES_MAX}`;
   return problem('cib-too-large', message);
+}
+
+const ticketFlags = [
+  '--ticket-grant',
+  '--ticket-revoke',
+  '--ticket-standby',
+  '--ticket-activate',
+] as const;
+
+function unusedTickets(
+  { tickets, constraints }: Cib,
+  call: Call,
+  path: string,
+): readonly Problem[] {
+  const known = new Set([...tickets.keys(), ...constraints.map(({ ticket }) => ticket)]);
+  return [...new Set(ticketFlags.flatMap((flag) => valuesOf(call, flag)))]
+    .filter((ticket) => !known.has(ticket))
+    .map((ticket) =>
+      warning(
+        'ticket-unknown',
+        `there is no ticket "${ticket}" in ${path}, so it changes nothing${nameHint(ticket, known)}`,
+      ),
+    );
 }
 
 function withChanges(cib: Cib, call: Call, path: string): Result<Cib, Problem> {

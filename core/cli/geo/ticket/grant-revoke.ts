@@ -2,7 +2,6 @@
 import { lossesOfForce } from '../../../client/forced-grant.ts';
 import type { ChangeReport } from '../../../client/change-request.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import { changeDocument } from '../../booth/client-commands.ts';
 import { changeTicket } from '../../../client/change-ticket.ts';
 import { withProgress } from '../../terminal/progress.ts';
@@ -10,6 +9,7 @@ import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts
 import { misused, misusedBecause, type Call } from '../../terminal/command.ts';
 import { tellNews, warnOfOtherTickets, withCause } from './print-consequences.ts';
 import { ticketAndSite } from './ticket-and-site.ts';
+import { nameHint } from '../../../base/spelling.ts';
 
 const SPLIT_RISK =
   'lost members that return and cannot reach this site may start the service a second time; keep those hosts switched off until they can reach it';
@@ -63,7 +63,7 @@ async function tellOutcome(
   if (exit === exitCode.undecided) terminal.err(`Warning: ${comment}\n`);
   else if (exit !== exitCode.success) {
     const known = (await here.usableFile()).config?.tickets.map(({ name }) => name) ?? [];
-    const hint = known.includes(ticket) ? '' : ticketHint(ticket, known);
+    const hint = nameHint(ticket, known);
     terminal.err(`Error: cannot ${change} ticket "${ticket}" at ${site}: ${comment}${hint}\n`);
     return exit;
   }

@@ -8,11 +8,15 @@ import { ringWords, tell, tellErrors, type Terminal } from '../../terminal/termi
 import { changeCib } from '../cib-access/change-cib.ts';
 import { drainSite, openQuestion } from './move.ts';
 import { addressOfSite } from './ticket-and-site.ts';
+import { findServer } from '../../../client/find-server.ts';
+import { findMember } from '../../../ring/config/own-member.ts';
 
 /** The standby stays if a ticket cannot be moved away: its service then keeps running here. */
 export async function siteStandby(call: Call, terminal: Terminal): Promise<ExitCode> {
   const moves = await openQuestion(call, call.flags.get('--to') ?? null);
   if (!moves.ok) return tellErrors(terminal, [moves.error]);
+  const target = await unknownTarget(call);
+  if (target !== null) return tellErrors(terminal, [target]);
   const site = await change(call, terminal, true);
   if (site === null) return exitCode.failure;
   const until = `geo unstandby${ringWords(call.flags)}`;
@@ -23,6 +27,18 @@ export async function siteStandby(call: Call, terminal: Terminal): Promise<ExitC
   const message = `${site} may still hold tickets and run their resources, but does not take a ticket back if it loses one; try the moves again with "geo booth site drain ${site}", or end the standby with "${until}"`;
   tellErrors(terminal, [problem('site-not-drained', message)]);
   return exit;
+}
+
+/** It is checked first, so that a mistyped `--to` does not leave the site in standby. */
+async function unknownTarget({ here, flags }: Call): Promise<Problem | null> {
+  const [site, ring] = [flags.get('--to'), await here.ring()];
+  if (site === undefined || !ring.ok) return null;
+  const found = await findServer(ring.value.config, {
+    site,
+    self: ring.value.self,
+    onlySites: '--to',
+  });
+  return found.ok ? null : found.error;
 }
 
 export async function siteUnstandby(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -61,6 +77,8 @@ async function ownSite({ here, words, verb }: Call): Promise<Result<string, read
   const [named = own] = words;
   const wanted = await addressOfSite(named);
   if (wanted === own && self.value.role === 'site') return ok(own);
+  const member = findMember(ring.value.config.members, wanted, self.value);
+  if (!member.ok) return err([member.error]);
   const message =
     wanted === own
       ? `${own} is an arbitrator, which takes no tickets`

@@ -5,6 +5,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { addressOfSite } from './ticket-and-site.ts';
+import { withTicketHint } from '../cib-access/unknown-tickets.ts';
 
 /** Agents of the embedded cluster get these variables. */
 const termOf = ({ flags }: Call, ticket: string): string | undefined =>
@@ -26,7 +27,8 @@ export async function ticketCopy(call: Call, terminal: Terminal): Promise<ExitCo
   if (!ring.ok) return tellErrors(terminal, ring.error);
   const asker = { ring: ring.value, ticket, timeoutMs: call.requestTimeoutMs ?? REQUEST_MS };
   const copies = await readCopies(asker);
-  if (!copies.ok) return tellErrors(terminal, [copies.error]);
+  if (!copies.ok)
+    return tellErrors(terminal, [await withTicketHint(call.here, ticket, copies.error)]);
   const others = copies.value.sites.flatMap(({ address, isSelf }) => (isSelf ? [] : address));
   const site = await siteNamed(named, others);
   if (!others.includes(site))

@@ -37,7 +37,13 @@ export async function ticketHeld(call: Call, terminal: Terminal): Promise<ExitCo
   const isDenied = !answered.ok && answered.error.problems.some(({ cause }) => cause === 'EACCES');
   const held = answered.ok ? answered.value : isDenied ? await askWithoutRights(call, path) : null;
   if (held === null) {
-    tellErrors(terminal, answered.ok ? [] : answered.error.problems);
+    // Scripts call this command every few seconds, so it loads the rest only after a failure.
+    const { withTicketHint } = await import('../cib-access/unknown-tickets.ts');
+    const problems = answered.ok ? [] : answered.error.problems;
+    tellErrors(
+      terminal,
+      await Promise.all(problems.map((one) => withTicketHint(call.here, ticket, one))),
+    );
     return exitCode.undecided;
   }
   const { isHeldHere } = held;

@@ -16,6 +16,8 @@ import { openSource } from '../cib-access/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { momentHere } from '../../../host/named-time.ts';
+import { resourceHint } from '../../../cluster/cib/edit/meta.ts';
+import { noteUnknownTickets, ticketsIn } from '../cib-access/unknown-tickets.ts';
 
 /** Prints the resources that would not run, with reasons; then exits with 1. Ignores disabled resources. */
 export async function rehearseTicket(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -31,9 +33,11 @@ export async function rehearseTicket(call: Call, terminal: Terminal): Promise<Ex
   const cib = isPacemaker === true ? read : ownKnowledge(read);
   const unknown = resources.filter((id) => wantedOf(cib, id) === null);
   if (unknown.length > 0) {
-    const message = `unknown resource in ${source.value.path}: ${unknown.join(', ')}`;
+    const message = `unknown resource in ${source.value.path}: ${unknown.join(', ')}${resourceHint(root, unknown[0] ?? '')}`;
     return tellErrors(terminal, [problem('edit-unknown', message)]);
   }
+  // A ticket that the cluster uses may belong to a ring whose configuration is elsewhere.
+  if (!ticketsIn(root).includes(ticket)) await noteUnknownTickets(call, [ticket], terminal);
   const held = heldBack(cib, [ticket], { nowEpochS });
   const missing = resources.flatMap((id) =>
     (wantedOf(cib, id) ?? []).flatMap((one) => {

@@ -24,6 +24,7 @@ import { warnOfOtherTickets } from './print-consequences.ts';
 import { lostFailovers } from '../cib-access/other-holders.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { ticketsByResource } from '../../../cluster/scheduler/ticket-loss/dependents.ts';
+import { nameHint } from '../../../base/spelling.ts';
 
 export const ticketStandby = (call: Call, terminal: Terminal): Promise<ExitCode> =>
   changeOne('standby', call, terminal);
@@ -104,8 +105,9 @@ export async function ticketCleanup(call: Call, terminal: Terminal): Promise<Exi
 }
 
 function missingState({ root }: CibSource, ticket: string): Problem | null {
-  if (ticketStates(root).some((state) => attribute(state, 'id') === ticket)) return null;
-  const message = `the cluster has no state of ticket "${ticket}"`;
+  const known = ticketStates(root).flatMap((state) => attribute(state, 'id') ?? []);
+  if (known.includes(ticket)) return null;
+  const message = `the cluster has no state of ticket "${ticket}"${nameHint(ticket, known)}`;
   return problem('booth-ticket-not-in-cib', message);
 }
 

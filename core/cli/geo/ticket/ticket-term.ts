@@ -9,6 +9,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { openSource } from '../cib-access/selected-cib.ts';
+import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 
 export async function ticketTerm(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [ticket, surplus] = call.words;
@@ -23,7 +24,11 @@ export async function ticketTerm(call: Call, terminal: Terminal): Promise<ExitCo
   const state = ticketStates(source.value.root).find((one) => attribute(one, 'id') === ticket);
   const isHeld = state !== undefined && attribute(state, 'granted') === 'true';
   const term = isHeld ? Number(attribute(state, 'term') ?? NaN) : NaN;
-  if (!Number.isSafeInteger(term)) return tellErrors(terminal, [notHeld(ticket)]);
+  const names = ring.value.config.tickets.map(({ name }) => name);
+  if (!Number.isSafeInteger(term))
+    return tellErrors(terminal, [
+      configured === undefined ? unknownTicket(ticket, names) : notHeld(ticket),
+    ]);
   if (call.format === 'json') printJson(terminal, { ticket, term });
   else terminal.out(`${String(term)}\n`);
   return exitCode.success;

@@ -13,6 +13,7 @@ import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import type { OwnRing } from '../../../client/here/own-ring.ts';
+import { withTicketHint } from '../cib-access/unknown-tickets.ts';
 
 export async function ticketUnfreeze(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [ticket, member = null, surplus] = call.words;
@@ -24,7 +25,8 @@ export async function ticketUnfreeze(call: Call, terminal: Terminal): Promise<Ex
   if (!ring.ok) return tellErrors(terminal, ring.error);
   const asked = { ticket, member, timeoutMs: call.requestTimeoutMs ?? REQUEST_MS };
   const address = await ask(asked, ring.value);
-  if (!address.ok) return tellErrors(terminal, [address.error]);
+  if (!address.ok)
+    return tellErrors(terminal, [await withTicketHint(call.here, ticket, address.error)]);
   if (call.format === 'json')
     printJson(terminal, { ticket, member: address.value, isFrozen: false });
   else

@@ -65,7 +65,7 @@ export function cloneResource(root: XmlElement, cloning: Cloning, isForced: bool
 function cloneable(root: XmlElement, id: string, findings: Findings): FoundResource | null {
   const found = findResource(root, id);
   if (found === null) {
-    refuse(findings, 'edit-unknown', unknownResource(id));
+    refuse(findings, 'edit-unknown', unknownResource(root, id));
     return null;
   }
   const around = cloneAround(found);
@@ -151,7 +151,7 @@ export function uncloneResource(root: XmlElement, id: string): Edit {
   if (found === null || clone === null) {
     const message =
       found === null
-        ? unknownResource(id)
+        ? unknownResource(root, id)
         : `${describe(found.element)} is neither a clone nor in a clone`;
     refuse(findings, found === null ? 'edit-unknown' : 'edit-kind', message);
     return conclude(findings, root);

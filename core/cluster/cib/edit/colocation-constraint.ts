@@ -27,6 +27,7 @@ import {
 } from './resource-set.ts';
 import { readRole, roleWord } from './role.ts';
 import { checkScore } from './score.ts';
+import { unknownResources } from './meta.ts';
 
 export interface NewColocation {
   readonly source: string;
@@ -129,7 +130,8 @@ export function removeColocations(root: XmlElement, source: string, target: stri
     refuse(
       findings,
       'edit-unknown',
-      `there is no colocation of ${pair}; "geo constraint colocation config" lists all colocations`,
+      unknownResources(root, [source, target ?? source])[0] ??
+        `there is no colocation of ${pair}; "geo constraint colocation config" lists all colocations`,
     );
   }
   return conclude(findings, changed);

@@ -59,7 +59,7 @@ export function checkConstrained(root: XmlElement, id: string, findings: Finding
   const found = findResource(root, id);
   if (found === null) {
     const isTag = childElements(sectionOf(root, 'tags')).some((tag) => idOf(tag) === id);
-    if (!isTag) refuse(findings, 'edit-unknown', unknownResource(id));
+    if (!isTag) refuse(findings, 'edit-unknown', unknownResource(root, id));
     return;
   }
   const clone = cloneAround(found);

@@ -24,7 +24,7 @@ export function deleteResources(root: XmlElement, ids: readonly string[]): Edit 
   const findings = startFindings();
   const found = ids.flatMap((id) => {
     const one = findResource(root, id);
-    if (one === null) refuse(findings, 'edit-unknown', unknownResource(id));
+    if (one === null) refuse(findings, 'edit-unknown', unknownResource(root, id));
     return one ?? [];
   });
   return conclude(findings, withoutResources(root, found, findings));

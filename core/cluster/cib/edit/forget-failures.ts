@@ -16,7 +16,8 @@ import { unknownResource } from './meta.ts';
 export function forgetFailures(root: XmlElement, ids: readonly string[]): Edit {
   const findings = startFindings();
   for (const id of ids) {
-    if (primitivesOf(root, id).length === 0) refuse(findings, 'edit-unknown', unknownResource(id));
+    if (primitivesOf(root, id).length === 0)
+      refuse(findings, 'edit-unknown', unknownResource(root, id));
   }
   const { nodeStates } = readCib(root).cib;
   const changed = primitiveIds(root, ids).reduce(

@@ -72,7 +72,7 @@ function groupNamed(root: XmlElement, id: string, findings: Findings): XmlElemen
 function memberNamed(root: XmlElement, id: string, findings: Findings): FoundResource | null {
   const found = findResource(root, id);
   if (found === null) {
-    refuse(findings, 'edit-unknown', unknownResource(id));
+    refuse(findings, 'edit-unknown', unknownResource(root, id));
     return null;
   }
   const parent = found.around.at(-1);

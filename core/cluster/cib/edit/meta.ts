@@ -21,22 +21,36 @@ import {
   startFindings,
   warn,
   idsOf,
+  allResources,
 } from './document.ts';
 import { type NameValues, type ValueChange, valueIn, withValues } from './name-values.ts';
+import { nameHint } from '../../../base/spelling.ts';
 
 /** Sets meta attributes of a resource of any kind; an empty value removes an attribute. */
 export function setMeta(root: XmlElement, id: string, values: NameValues): Edit {
   const findings = startFindings();
   const found = findResource(root, id);
   if (found === null) {
-    refuse(findings, 'edit-unknown', unknownResource(id));
+    refuse(findings, 'edit-unknown', unknownResource(root, id));
     return conclude(findings, root);
   }
   return conclude(findings, withMeta(root, [found.element], { values }));
 }
 
-export const unknownResource = (id: string): string =>
-  `resource "${id}" does not exist; "geo resource status" lists all resources`;
+export const resourceHint = (root: XmlElement, id: string): string =>
+  nameHint(
+    id,
+    allResources(root).map(({ element }) => idOf(element)),
+  );
+
+export const unknownResource = (root: XmlElement, id: string): string =>
+  `resource "${id}" does not exist; "geo resource status" lists all resources${resourceHint(root, id)}`;
+
+/** The messages for those of the ids that nothing in the CIB has. Constraints may also name tags and templates. */
+export function unknownResources(root: XmlElement, ids: readonly string[]): readonly string[] {
+  const known = idsOf(root);
+  return ids.filter((id) => !known.has(id)).map((id) => unknownResource(root, id));
+}
 
 /** Keeps resources stopped (`target-role=Stopped`) until they are enabled. */
 export function disableResources(root: XmlElement, names: readonly string[]): Edit {
@@ -93,7 +107,7 @@ function named(
       const one = findResource(root, id);
       // A tag may name constraints too, which have no meta attributes.
       if (one === null && isTag && idsOf(root).has(id)) continue;
-      if (one === null) refuse(findings, 'edit-unknown', unknownResource(id));
+      if (one === null) refuse(findings, 'edit-unknown', unknownResource(root, id));
       else found.set(id, one);
     }
   }

@@ -97,7 +97,7 @@ const limitedRule = (
 function checkMoving(root: XmlElement, { resource, node }: Moving, findings: Findings): void {
   const found = findResource(root, resource);
   const clone = found === null ? null : cloneAround(found);
-  if (found === null) refuse(findings, 'edit-unknown', unknownResource(resource));
+  if (found === null) refuse(findings, 'edit-unknown', unknownResource(root, resource));
   if (clone !== null) {
     refuse(
       findings,
@@ -121,7 +121,7 @@ export interface Clearing {
 export function clearResource(root: XmlElement, resource: string, what: Clearing): Edit {
   const findings = startFindings();
   const found = findResource(root, resource);
-  if (found === null) refuse(findings, 'edit-unknown', unknownResource(resource));
+  if (found === null) refuse(findings, 'edit-unknown', unknownResource(root, resource));
   else if (what.isPromoted && !isPromotable(found.element)) {
     const message = `--promoted needs a promotable clone; ${describe(found.element)} is not promotable`;
     refuse(findings, 'edit-kind', message);

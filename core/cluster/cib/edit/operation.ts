@@ -114,7 +114,7 @@ function primitiveNamed(root: XmlElement, id: string, findings: Findings): XmlEl
   if (found?.name === 'primitive') return found;
   const message =
     found === undefined
-      ? unknownResource(id)
+      ? unknownResource(root, id)
       : `${found.name} "${id}" has no operations of its own; name one of its primitives`;
   refuse(findings, found === undefined ? 'edit-unknown' : 'edit-kind', message);
   return null;

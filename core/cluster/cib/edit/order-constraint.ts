@@ -30,6 +30,7 @@ import {
   setElements,
   setIdText,
 } from './resource-set.ts';
+import { unknownResources } from './meta.ts';
 
 export const orderActions = ['start', 'promote', 'stop', 'demote'] as const;
 const kinds = ['Optional', 'Mandatory', 'Serialize'];
@@ -145,7 +146,8 @@ export function removeOrders(root: XmlElement, resources: readonly string[]): Ed
     refuse(
       findings,
       'edit-unknown',
-      `resource "${id}" is in no order constraint; "geo constraint order config" lists all order constraints`,
+      unknownResources(root, [id])[0] ??
+        `resource "${id}" is in no order constraint; "geo constraint order config" lists all order constraints`,
     );
   }
   return conclude(findings, changed);

@@ -131,6 +131,6 @@ function unknownTag(root: XmlElement, id: string, findings: Findings): Edit {
 
 function checkResources(root: XmlElement, ids: readonly string[], findings: Findings): void {
   for (const id of ids.filter((one) => findResource(root, one) === null)) {
-    refuse(findings, 'edit-unknown', unknownResource(id));
+    refuse(findings, 'edit-unknown', unknownResource(root, id));
   }
 }

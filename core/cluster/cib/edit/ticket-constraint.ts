@@ -23,6 +23,8 @@ import type { NameValues } from './name-values.ts';
 import { withoutSetReferences } from './reference.ts';
 import { type ResourceSet, refuseEqualSets, setElements, setIdText } from './resource-set.ts';
 import { readRole, roleWord, todaysRole } from './role.ts';
+import { unknownResources } from './meta.ts';
+import { nameHint } from '../../../base/spelling.ts';
 
 const lossPolicies = ['demote', 'fence', 'freeze', 'stop'];
 
@@ -133,10 +135,14 @@ export function removeTicketConstraint(root: XmlElement, ticket: string, resourc
     return kept;
   });
   if (count === 0) {
+    const tickets = constraintsOf(root, 'rsc_ticket').flatMap(
+      (one) => attribute(one, 'ticket') ?? [],
+    );
     refuse(
       findings,
       'edit-unknown',
-      `resource "${resource}" is not tied to ticket "${ticket}"; "geo constraint ticket config" lists all ticket constraints`,
+      unknownResources(root, [resource])[0] ??
+        `resource "${resource}" is not tied to ticket "${ticket}"; "geo constraint ticket config" lists all ticket constraints${nameHint(ticket, tickets)}`,
     );
   }
   return conclude(findings, changed);

@@ -46,7 +46,7 @@ export function updateResource(root: XmlElement, change: ResourceChange, isForce
   const findings = startFindings(isForced);
   const found = findResource(root, change.id)?.element;
   if (found === undefined) {
-    refuse(findings, 'edit-unknown', unknownResource(change.id));
+    refuse(findings, 'edit-unknown', unknownResource(root, change.id));
     return conclude(findings, root);
   }
   if (found.name === 'clone' || found.name === 'master') {

@@ -21,7 +21,7 @@ import { type NameValues, blockWithId, withValues } from './name-values.ts';
 export function setUtilization(root: XmlElement, id: string, values: NameValues): Edit {
   const findings = startFindings();
   const found = findResource(root, id)?.element;
-  if (found === undefined) refuse(findings, 'edit-unknown', unknownResource(id));
+  if (found === undefined) refuse(findings, 'edit-unknown', unknownResource(root, id));
   else if (found.name !== 'primitive') {
     refuse(
       findings,

@@ -2,7 +2,7 @@
 import { problem, unlessForced, type Problem, err } from '../../../base/problem.ts';
 import { excerpt } from '../excerpt.ts';
 import { isKeyword, isTicketKey, keywordNames } from '../keywords-and-defaults.ts';
-import { nearest } from '../../../base/spelling.ts';
+import { nearest, nameHint } from '../../../base/spelling.ts';
 import { writtenKey } from '../line-syntax.ts';
 import { judgeEdit, type ConfigEdit } from './check-edit.ts';
 import { endedLines, joinLines, newLines, readLines, writtenValue, type FileLine } from './text.ts';
@@ -63,7 +63,7 @@ function missingTicket(
     ? 'a carriage return does not end a line: save the file with Unix line endings'
     : 'there are no tickets';
   const hint = names.length === 0 ? none : `existing tickets are ${shown}${more}`;
-  const message = `ticket ${excerpt(name)} does not exist; ${hint}`;
+  const message = `ticket ${excerpt(name)} does not exist; ${hint}${nameHint(name, names)}`;
   return problem('booth-ticket-does-not-exist', message, { file });
 }
 

@@ -62,7 +62,7 @@ describe('geo booth ticket term', () => {
 
   test.each([
     ['web', 'does not hold ticket "web"'],
-    ['other', 'does not hold ticket "other"'],
+    ['other', 'there is no ticket "other"'],
     ['old', 'is manual'],
   ])('never prints a term that would let this site write: %s', async (ticket, says) => {
     const { code, out, err } = await term(ticket);

@@ -42,12 +42,20 @@ afterAll(() => folder.remove());
 test.each([
   ['constraint ticket add apachetiket a', ['apachetiket']],
   ['constraint ticket add apacheticket a', []],
+
   ['constraint ticket add db/eu a', ['db/eu']],
   ['constraint ticket set a b setoptions ticket=db/eu', ['db/eu']],
   ['constraint ticket set a b setoptions ticket=apachetiket', ['apachetiket']],
   ['constraint ticket set a b setoptions ticket=dbticket', []],
 ])('%s', async (line, unknown) => {
   expect(await here(line)).toMatchObject({ code: 0, err: warnings(...unknown) });
+});
+
+test('resource create --ticket', async () => {
+  const create = (ticket: string) =>
+    here(`resource create new ocf:test:absent --force --ticket ${ticket}`);
+  expect((await create('apachetiket')).err).toContain(warnings('apachetiket'));
+  expect((await create('apacheticket')).err).not.toContain('edit-unknown');
 });
 
 test('a file is changed in silence, for it may be for another ring; cib-push tells', async () => {

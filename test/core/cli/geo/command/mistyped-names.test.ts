@@ -1,0 +1,98 @@
+/** A command that names a ticket or a resource that does not exist says so, with the likely name. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { writeXml } from '../../../../../core/cluster/xml/element.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
+import {
+  makeTemporaryDirectory,
+  type TemporaryDirectory,
+} from '../../../../support/temporary-directory.ts';
+import { cibDocument } from '../../../cluster/cib/cib-text.ts';
+
+let folder: TemporaryDirectory;
+const at = (name: string): string => join(folder.path, name);
+
+beforeAll(async () => {
+  folder = await makeTemporaryDirectory('mistyped-names');
+  const cib = cibDocument({
+    resources: '<primitive id="website" class="ocf" provider="geobooth" type="dummy"/>',
+    constraints: '<rsc_ticket id="tie" ticket="orders" rsc="website"/>',
+    status: '<tickets><ticket_state id="orders" granted="false"/></tickets>',
+  });
+  writeFileSync(at('cib.xml'), writeXml(cib));
+  writeFileSync(
+    at('booth.conf'),
+    'site = 127.0.245.1\nsite = 127.0.245.2\narbitrator = 127.0.245.3\nticket = orders\n',
+  );
+  writeFileSync(
+    at('booth.local.conf'),
+    `self = 127.0.245.1\ncluster = embedded\nstate-dir = ${folder.path}\nhandler-dry-run = orders\n`,
+  );
+});
+afterAll(() => folder.remove());
+
+async function said(line: string): Promise<string> {
+  let text = '';
+  const add = (part: string): void => void (text += part);
+  await geoProgram([...line.split(' '), '-c', at('booth.conf')], {
+    out: add,
+    err: add,
+    isWatched: false,
+    isOutWatched: false,
+  });
+  return text;
+}
+
+test.each([
+  ...[
+    'status',
+    'config',
+    'failcount',
+    'cleanup',
+    'enable',
+    'disable',
+    'delete',
+    'restart',
+    'move',
+    'clear',
+    'clone',
+    'utilization',
+    'debug-monitor',
+  ].map((verb) => `resource ${verb} websiet`),
+  'resource meta websiet priority=1',
+  'resource op add websiet monitor',
+  'resource group add all websiet',
+  'tag create all websiet',
+  'constraint ref websiet',
+  'constraint location config resources websiet',
+  'constraint order remove websiet',
+  'constraint colocation remove website websiet',
+  'constraint ticket add orders websiet',
+  'constraint ticket remove orders websiet',
+  'booth ticket rehearse orders websiet',
+])('%s', async (line) => {
+  expect(await said(line)).toContain('did you mean "website"?');
+});
+
+test.each([
+  ...['standby', 'unstandby', 'cleanup', 'term', 'held', 'remove'].map(
+    (verb) => `booth ticket ${verb} odrers`,
+  ),
+  'booth ticket update odrers expire=60',
+  'booth ticket rehearse odrers website',
+  'constraint ticket remove odrers website',
+  'simulate --ticket-grant odrers',
+  'history odrers',
+])('%s', async (line) => {
+  expect(await said(line)).toContain('did you mean "orders"?');
+});
+
+test.each([
+  'resource failcount website',
+  'constraint ref website',
+  'simulate --ticket-grant orders',
+  'booth ticket rehearse orders website',
+])('%s warns of nothing', async (line) => {
+  expect(await said(line)).not.toMatch(/Warning|Error/);
+});
