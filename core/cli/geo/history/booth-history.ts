@@ -4,7 +4,6 @@
  */
 import { hostname } from 'node:os';
 import { existsSync } from 'node:fs';
-import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import { knownNames } from '../ring-queries/named-call.ts';
 import { problem, type Problem, err, ok, type Result, warning } from '../../../base/problem.ts';
 import { chooseRecords, LIMIT_MAX, type HistoryChoice } from '../../../ring/history/record.ts';
@@ -29,6 +28,7 @@ import type { Entry } from '../../../ring/history/entry.ts';
 import { epochSNamed, TIME_FORM } from '../../../host/named-time.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { waitingDrafts } from '../../../daemon/history/waiting-events.ts';
+import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 
 const LIMIT = 100;
 
@@ -90,7 +90,8 @@ const elsewhereText = ({ node, fromEpochMs, untilEpochMs }: RunElsewhere, { here
 
 async function emptyText({ here }: Call, ticket: string | null): Promise<string> {
   const known = (await here.file()).config?.tickets.map(({ name }) => name) ?? [];
-  const hint = ticket === null || known.includes(ticket) ? '' : ticketHint(ticket, known);
+  const isKnown = ticket === null || known.length === 0 || known.includes(ticket);
+  const hint = isKnown ? '' : `: ${unknownTicket(ticket, known).message}`;
   return `the history has no such events${hint}`;
 }
 
