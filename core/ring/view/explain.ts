@@ -44,6 +44,7 @@ import {
 import { soleHolderFindings } from './sole-holder.ts';
 import { witnessUses } from './witness-findings.ts';
 import { ringMap } from './ring-map.ts';
+import { withOneGrant } from './unknown-revokes.ts';
 import { verdictOf } from './status-headline.ts';
 import { nextStep } from './next-step.ts';
 import { ticketResources } from './ticket-resources.ts';
@@ -239,7 +240,7 @@ function ticketState(
   const standby = sitesThatCanRun(facts).map(({ address }) => address);
   const failover = failoverOutlook(facts);
   const [hasQuorum, standing] = [ring.spare >= 0, standingOf(ticket, holder, ring)];
-  const findings = ticketFindings(facts, standing, standby);
+  const findings = withOneGrant(ticketFindings(facts, standing, standby), ticket.ticket, standby);
   const stopping = findings.flatMap(({ code, member }) =>
     code === 'still-stopping' ? (member ?? []) : [],
   );

@@ -23,6 +23,8 @@ export function listedVerdict({ state, leader }: ListedHolder): Verdict {
 
 /** The resources of a ticket on a host whose daemon does not answer. Times are texts. */
 export interface LeftAlone {
+  /** No daemon has run since this host booted. */
+  readonly isFromEarlierBoot: boolean;
   /** All resources that are tied to it. */
   readonly tied: readonly string[];
   /** Those that run, by what the daemon has written last. */
@@ -40,7 +42,13 @@ export interface LeftAlone {
   } | null;
 }
 
-export function verdictLeftAlone({ tied, running, stoppedPid, stopsAt, act }: LeftAlone): Verdict {
+export function verdictLeftAlone(left: LeftAlone): Verdict {
+  const { tied, running, stoppedPid, stopsAt, act } = left;
+  if (left.isFromEarlierBoot) {
+    const text =
+      'not started here: the daemon has not run since this host booted; another site may hold the ticket';
+    return { state: 'unknown', weight: 'error', text };
+  }
   const daemon =
     stoppedPid === null
       ? 'the daemon of this host does not answer'
@@ -54,9 +62,12 @@ export function verdictLeftAlone({ tied, running, stoppedPid, stopsAt, act }: Le
     const text = `stopping here: ${resource} may still run; the guard could not stop it at ${act.at}${fence}`;
     return { state: 'stopping', weight: 'error', text };
   }
-  if (running.length > 0) {
-    const end = stopsAt ?? 'its lease ends';
-    const text = `still runs here until ${end} (${running.join(', ')}): ${daemon}`;
+  if (running.length > 0 && stopsAt === null) {
+    const text = `may still run here (${running.join(', ')}), and no guard is about to stop it: ${daemon}`;
+    return { state: 'unknown', weight: 'error', text };
+  }
+  if (running.length > 0 && stopsAt !== null) {
+    const text = `still runs here until ${stopsAt} (${running.join(', ')}): ${daemon}`;
     return { state: 'up', weight: 'error', text };
   }
   // The ticket was held here, and what has started since the last write is unknown.

@@ -35,7 +35,6 @@ export interface StepFacts {
  */
 export function nextStep(facts: StepFacts): Step {
   const { ticket, about, findings, seen, cutOff } = facts;
-  const { ticket: name } = ticket;
   if (about.standing === 'held-twice') {
     const isPossible = silentClaims(ticket, seen).length === 0;
     return isPossible ? { member: null, command: revokeSurplus(ticket, seen) } : null;
@@ -48,12 +47,9 @@ export function nextStep(facts: StepFacts): Step {
   if (findings.some(({ code }) => code === 'being-moved')) return null;
   const unjoined = findings.find(({ next }) => next === JOIN);
   if (unjoined !== undefined && ticket.term === 0) return remedyIn([unjoined]);
-  if (about.standing === 'holder-silent' && cutOff !== null && cutOff.better !== null) {
-    // A host that refuses connections can be reached: its daemon may be all that the quorum lacks.
-    const dead = findings.find(({ code, next }) => code === 'member-silent' && next !== undefined);
-    if (dead !== undefined) return remedyIn([dead]);
-    return { member: cutOff.better, command: `geo booth ticket explain ${name}` };
-  }
+  // Nothing can be typed at a host that does not answer, but one that refuses connections only lacks its daemon.
+  if (about.standing === 'holder-silent' && cutOff?.isUnreachable === true)
+    return remedyIn(findings.filter(({ code }) => code === 'member-silent'));
   return firstGrant(facts) ?? unfinishedApply(facts) ?? moveAway(facts) ?? remedy(facts);
 }
 

@@ -1,5 +1,5 @@
 /** Describes a ticket that a site holds without a quorum, and names that way out when the quorum is lost (R22). */
-import type { SeenMember } from '../readiness/reachability.ts';
+import { hasNoDaemon, type SeenMember } from '../readiness/reachability.ts';
 import type { WithoutQuorum } from '../report/leaseless-report.ts';
 import type { SiteTicketReport } from '../report/member-report.ts';
 import { ticketIn } from '../report/member-report.ts';
@@ -101,22 +101,33 @@ export function soleHolderFindings(facts: Facts): readonly Finding[] {
   ];
 }
 
-function wayOut({ ticket, ring }: Facts): readonly Finding[] {
+/** This site, if it could run the service alone, and the members that it does not reach; null: the ring has a quorum. */
+function lastSite({
+  ticket,
+  ring,
+}: Facts): { readonly site: string; readonly lost: readonly SeenMember[] } | null {
   const site = ring.present.find(({ member, isSelf }) => isSelf && member.role === 'site');
   const lost = ring.seen.filter(({ isThere }) => !isThere);
-  if (
-    site === undefined ||
-    ticket.mode === 'manual' ||
-    ticket.term === 0 ||
-    ticket.state === 'nobody' ||
-    ring.seen.length - lost.length >= ring.quorum
-  )
-    return [];
-  return [
-    finding(
-      'no-quorum',
-      site.address,
-      `if ${lost.map(({ address }) => address).join(' and ')} ${lost.length === 1 ? 'is' : 'are'} gone, this site can run the service alone; if another site still runs it, it then runs twice: ${grantAlone(ticket.ticket, site.address)}`,
-    ),
-  ];
+  const isWanted = ticket.mode === 'automatic' && ticket.term > 0 && ticket.state !== 'nobody';
+  return site !== undefined && isWanted && ring.seen.length - lost.length < ring.quorum
+    ? { site: site.address, lost }
+    : null;
+}
+
+const namesOf = (members: readonly SeenMember[]): string =>
+  `${members.map(({ address }) => address).join(' and ')} ${members.length === 1 ? 'is' : 'are'}`;
+
+/** The end of the first line. It is empty while a lease lasts, because a short outage needs no operator. */
+export function lastSiteText(facts: Facts): string {
+  const last = facts.ticket.leaseLeftMs === null ? lastSite(facts) : null;
+  // Starting a daemon is the safe way to a quorum.
+  if (last === null || last.lost.some(hasNoDaemon)) return '';
+  return `; only if ${namesOf(last.lost)} switched off: ${grantAlone(facts.ticket.ticket, last.site)}`;
+}
+
+function wayOut(facts: Facts): readonly Finding[] {
+  const last = lastSite(facts);
+  if (last === null) return [];
+  const message = `if ${namesOf(last.lost)} gone, this site can run the service alone; if another site still runs it, it then runs twice: ${grantAlone(facts.ticket.ticket, last.site)}`;
+  return [finding('no-quorum', last.site, message)];
 }

@@ -7,7 +7,8 @@ import { udpWorks } from '../readiness/paths.ts';
 import { ruleOf } from '../readiness/obstacles.ts';
 import { dataLossText } from './copy-findings.ts';
 import { handOverText, leftElsewhere, revokeText, stillRunning, twiceText } from './leftovers.ts';
-import { soleHolderVerdict } from './sole-holder.ts';
+import { unknownRevokeText } from './unknown-revokes.ts';
+import { lastSiteText, soleHolderVerdict } from './sole-holder.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
 import { mayRunText } from './without-quorum.ts';
 import { forcedGrant, overrunText, pauseText, startWaitText, waitAt } from './gate-text.ts';
@@ -57,7 +58,9 @@ function withoutContact(facts: VerdictFacts): Verdict {
   const pause = pauseOf(facts);
   if (ring.cutOff !== null) {
     const paused = pause === null ? '' : `${PAUSED}, as last heard; `;
-    return unknown(`${paused}${ring.cutOff.text}; ${mayRunText(ring, ticket)}`);
+    return unknown(
+      `${paused}${ring.cutOff.text}; ${mayRunText(ring, ticket)}${lastSiteText(facts)}`,
+    );
   }
   return holder === null ? heldByNobody(facts) : atSilentHolder(facts, holder);
 }
@@ -312,17 +315,21 @@ function heldByNobody(facts: VerdictFacts): Verdict {
   if (standing === 'never-granted') {
     return verdict('nobody', 'notice', 'nobody holds it: it has never been granted');
   }
-  const why =
-    ring.spare < 0
-      ? (blockedText(ring.seen, facts) ?? quorumText(ring))
-      : standing === 'electing'
-        ? 'an election is in progress'
-        : standby.length === 0
-          ? withoutSuccessor(facts, 'no site is ready to take it')
-          : 'no site has won an election yet';
+  const why = whyUnheld(facts);
   // Just after a cut, the members on the other side still count as reachable.
   if (facts.isUnheld) return verdict('down', 'error', `DOWN: no site holds it; ${why}`);
   return unknown(`no holder is known, but not every site has confirmed that; ${why}`);
+}
+
+function whyUnheld(facts: VerdictFacts): string {
+  const { standing, ring, standby, failover } = facts;
+  if (ring.spare < 0) return blockedText(ring.seen, facts) ?? quorumText(ring);
+  const waiting = failover.obstacle === null ? null : unknownRevokeText(facts);
+  if (waiting !== null) return waiting;
+  if (standing === 'electing') return 'an election is in progress';
+  return standby.length === 0
+    ? withoutSuccessor(facts, 'no site is ready to take it')
+    : 'no site has won an election yet';
 }
 
 /** While a ticket is on its way, its service is stopped on purpose, and for a moment no site holds it. */

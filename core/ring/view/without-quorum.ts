@@ -13,8 +13,8 @@ export interface CutOff {
   readonly sinceEpochMs: number | null;
   /** `this host has reached no other member for 12 s`. */
   readonly text: string;
-  /** Another site, which may know the holder; null: first mend the key or the clock here. */
-  readonly better: string | null;
+  /** False: the others answer, but refuse the key or the clock of this host. */
+  readonly isUnreachable: boolean;
 }
 
 export interface Reach {
@@ -33,8 +33,8 @@ export function cutOffFrom(reach: Reach, takenEpochMs: number): CutOff | null {
       !one.isSelf && one.member.role === 'site' && (one.report === null || !present.includes(one)),
   );
   if (present.length >= quorum || unseenSite === undefined) return null;
-  if (ownFault !== null) return { sinceEpochMs: null, text: ownFaultText(ownFault), better: null };
-  const better = unseenSite.address;
+  if (ownFault !== null)
+    return { sinceEpochMs: null, text: ownFaultText(ownFault), isUnreachable: false };
   const contacts = seen.filter(({ isThere }) => !isThere).flatMap((one) => contactAgoMs(one) ?? []);
   const agoMs = contacts.length === 0 ? null : Math.min(...contacts);
   const sinceEpochMs = agoMs === null ? null : takenEpochMs - agoMs;
@@ -46,7 +46,7 @@ export function cutOffFrom(reach: Reach, takenEpochMs: number): CutOff | null {
     others.length === 0
       ? `has reached no other member ${span}`
       : `reaches only ${others.join(' and ')}`;
-  return { sinceEpochMs, better, text: `this host ${heard}${why}` };
+  return { sinceEpochMs, isUnreachable: true, text: `this host ${heard}${why}` };
 }
 
 /** Whether the service of a ticket may run, here or at a site that a member without a quorum does not reach. */

@@ -4,7 +4,7 @@ import type { OperationDocument } from '../../../core/api/documents.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { hostNames, makeChapterHosts, type ChapterHosts, type HostName } from './hosts.ts';
 import { untilSaid } from './say.ts';
-import { unitFile } from './typed-pages.ts';
+import { setUpDummyRing, succeed } from './dummy-ring.ts';
 
 const [one, two, arbitrator] = ['cluster1-node1', 'cluster2-node1', 'arbitrator-node'] as const;
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build'] as const;
@@ -19,31 +19,13 @@ const CUT = `nft 'add table ip f; add chain ip f i { type filter hook input prio
 describeWith(needs, 'a handover as operators see it', () => {
   let hosts: ChapterHosts;
 
-  async function done(host: HostName, line: string, input = ''): Promise<string> {
-    const { code, stdout, stderr } = await hosts.run(host, line, input);
-    expect(code, `${host}: ${line}\n${stdout}${stderr}`).toBe(0);
-    return stdout;
-  }
+  const done = (host: HostName, line: string) => succeed(hosts, host, line);
   const says = (host: HostName, line: string, expected: RegExp) =>
     untilSaid(hosts, host, line, expected);
 
   beforeAll(async () => {
     hosts = await makeChapterHosts();
-    for (const host of hostNames)
-      hosts.write(host, 'etc-systemd-system/booth@.service', unitFile('booth@.service'));
-    const members = 'sites 192.168.11.100 192.168.22.100 arbitrators 192.168.99.100';
-    const times = `expire=20 timeout=1 retries=3 acquire-after=${String(ACQUIRE_AFTER_S)}`;
-    await done(one, `geo booth setup ${members} tickets db ${times}`);
-    for (const host of [two, arbitrator]) {
-      const invitation = await done(one, `geo invite ${host}`);
-      await done(host, 'geo join', invitation.trim().split(' ').at(-1));
-    }
-    for (const host of [one, two]) {
-      await done(host, 'geo resource create svc ocf:geobooth:dummy --disabled');
-      await done(host, 'geo constraint ticket add db svc && geo resource enable svc');
-    }
-    await done(one, 'geo grant db -w');
-    await says(two, 'geo status', /^db up at cluster1-node1/);
+    await setUpDummyRing(hosts, `acquire-after=${String(ACQUIRE_AFTER_S)}`);
   }, STORY_MS);
   afterAll(() => hosts.dispose(), STORY_MS);
 
@@ -58,17 +40,6 @@ describeWith(needs, 'a handover as operators see it', () => {
       expect(history.match(/"event": ?"(?:grant|loss)"/g), history).toHaveLength(1);
     }
     expect(await done(one, 'geo booth ticket term db')).toBe(token);
-  });
-
-  test('an arbitrator behind a firewall counts only while its votes arrive', story, async () => {
-    const reject = (protocol: string): string =>
-      `nft 'flush ruleset; add table ip f; add chain ip f i { type filter hook input priority 0; }; add rule ip f i ${protocol} dport 9929 reject'`;
-    await done(arbitrator, reject('tcp'));
-    await says(one, 'geo status', /\(ready\).* 3 of 3 members can vote.* open TCP port 9929/);
-    await done(arbitrator, reject('udp'));
-    await says(one, 'geo status', /UNPROTECTED: .*vote of arbitrator-node.* open UDP port 9929/);
-    await done(arbitrator, 'nft flush ruleset');
-    await says(one, 'geo status --check', /^OK/);
   });
 
   test('maintenance mode pauses failover until an operator forces a grant', story, async () => {
@@ -89,7 +60,10 @@ describeWith(needs, 'a handover as operators see it', () => {
 
   test('a move to a site that has just booted does not wait for acquire-after', story, async () => {
     await hosts.restorePower(one);
-    await done(one, `${NEW_BOOT_ID} && geo booth start`);
+    await done(one, NEW_BOOT_ID);
+    await says(one, 'geo status', /^db not started here.*geo booth start.* svc unknown/);
+    expect(await done(one, 'geo resource status')).not.toContain('Started');
+    await done(one, 'geo booth start');
     await says(one, 'geo booth ticket explain db', /up at cluster2-node1/);
     await done(one, 'geo property set maintenance-mode=false');
     const move = 'geo move db 192.168.11.100';

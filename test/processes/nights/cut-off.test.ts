@@ -164,7 +164,7 @@ describeWith(needs, 'nights of a member by itself', () => {
     expect(alone.summary).toMatch(
       /^the holder of t is unknown here: this host has reached no other member for \d+(\.\d)? s; another site may hold it$/,
     );
-    expect(alone.next).toEqual({ member: site2, command: `geo booth ticket explain ${TICKET}` });
+    expect(alone.next).toBeNull();
     const cause = /this host (?:has reached no other member|reaches only 1 of 3 members)/;
     const { list, told } = await allSay('site1', cause);
     for (const { text } of told)

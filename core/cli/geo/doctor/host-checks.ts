@@ -9,12 +9,13 @@ import { readGuardTrouble } from '../../../client/here/status-files.ts';
 import { watchdogDoubts } from '../../../client/here/watchdog-doubts.ts';
 import { identityPath } from '../../../daemon/http/load-certificate.ts';
 import { readHistory } from '../../../daemon/history/read-history.ts';
-import { readJournal } from '../../../daemon/journal/journal-format.ts';
+import type { ReadJournal } from '../../../daemon/journal/journal-format.ts';
+import { isFromEarlierBoot, NOT_SINCE_BOOT, readJournalFile } from '../cib-access/stored-state.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
 import { bad, good, ofProblem, type Diagnosis } from '../../../base/diagnosis.ts';
 import { statePath } from '../../../host/state-files.ts';
-import { readText, closing, openTrusted, readAll } from '../../../host/owned-files.ts';
+import { readText } from '../../../host/owned-files.ts';
 
 /** The checks that need no other member. */
 export function hostChecks(
@@ -79,17 +80,15 @@ function diskCheck(folder: string): Diagnosis {
   );
 }
 
-const JOURNAL_BYTES_MAX = 256 << 20;
-
 function journalCheck(path: string): Diagnosis {
-  let bytes: Uint8Array;
+  let journal: ReadJournal;
   try {
-    bytes = closing(openTrusted(path), (file) => readAll(file, path, JOURNAL_BYTES_MAX));
+    journal = readJournalFile(path);
   } catch (thrown) {
     if (errnoCode(thrown) === 'ENOENT') return bad('journal', 'notice', 'there is no journal yet');
     return bad('journal', 'error', `${path}: ${errnoText(thrown)}`);
   }
-  const { end } = readJournal(bytes);
+  const { end } = journal;
   // A record that is being written looks like a torn one, so "torn" is no error.
   if (end.kind === 'whole' || end.kind === 'torn') {
     return good('journal', `${path} is intact`);
@@ -131,6 +130,8 @@ export async function historyCheck(stateDir: string): Promise<Diagnosis> {
 }
 
 function guardCheck(stateDir: string): Diagnosis {
+  if (isFromEarlierBoot(stateDir))
+    return bad('guard', 'notice', `no guard runs: ${NOT_SINCE_BOOT}`);
   const trouble = readGuardTrouble(stateDir);
   return trouble === null
     ? good('guard', 'the guard, which stops resources if the daemon hangs, has no known problem')

@@ -1,7 +1,7 @@
 /** Reads the state of a cluster from its CIB: Pacemaker's, or an embedded one whose daemon does not answer. */
 import { type Stats } from 'node:fs';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import type { HeldBack } from '../../../cluster/cib/cluster-report.ts';
+import { emptyReport, type HeldBack } from '../../../cluster/cib/cluster-report.ts';
 import { heldBack } from '../../../cluster/scheduler/explain/held-back.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { readRunningCib } from '../../../client/here/cib-requests.ts';
@@ -19,12 +19,14 @@ import { forOneHost, hostCib } from '../../../cluster/scheduler/host-cib.ts';
 import { seenNodes } from '../../../cluster/scheduler/seen-nodes.ts';
 import {
   explainedResources,
+  resourcesOf,
   type ShownResource,
 } from '../../../cluster/scheduler/shown-resources.ts';
-import { attribute } from '../../../cluster/xml/element.ts';
+import { attribute, type XmlElement } from '../../../cluster/xml/element.ts';
 import { readXml, XML_MAX_CHARACTERS } from '../../../cluster/xml/read.ts';
 import { momentHere } from '../../../host/named-time.ts';
 import { withBundles } from '../cib-access/bundle-status.ts';
+import { isFromEarlierBoot, withoutStatus } from '../cib-access/stored-state.ts';
 import type { ClusterState } from './shown-status.ts';
 import { statePath } from '../../../host/state-files.ts';
 import { readText } from '../../../host/owned-files.ts';
@@ -43,6 +45,8 @@ export async function readEmbeddedCib(
   const root = readXml(told?.document ?? readText(path, XML_MAX_CHARACTERS), path);
   if (!root.ok) return root;
   const nowEpochS = Math.floor(Date.now() / 1000);
+  if (told === null && doubts === undefined && isFromEarlierBoot(stateDir))
+    return ok(afterBoot(root.value, path, nowEpochS));
   const { cib } = readCib(root.value, momentHere(nowEpochS));
   const guard = told === null ? await guardSince(stateDir, file.mtimeMs) : null;
   const host = hostCib(cib, { node: cib.nodes[0]?.name ?? '', inFlight: [] });
@@ -61,6 +65,23 @@ export async function readEmbeddedCib(
     doubts,
     ...(guard === null ? {} : { guard }),
   });
+}
+
+/** A boot has ended all resources, stops and fencing. Something else, such as systemd, may have started a resource since. */
+function afterBoot(root: XmlElement, path: string, nowEpochS: number): ClusterState {
+  const { cib } = readCib(withoutStatus(root), momentHere(nowEpochS));
+  const unchecked = { state: 'unknown', reason: 'not checked since this host booted' } as const;
+  return {
+    kind: 'embedded',
+    path,
+    nodes: [],
+    hasQuorum: true,
+    resources: resourcesOf(cib, nowEpochS).map((one) => ({ ...one, ...unchecked })),
+    guardTrouble: null,
+    ...emptyReport,
+    longestStops: longestStops(forOneHost(cib)),
+    isFromEarlierBoot: true,
+  };
 }
 
 /** Without what it did before the daemon wrote the CIB. */

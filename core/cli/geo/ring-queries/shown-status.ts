@@ -37,6 +37,8 @@ export interface ClusterState {
   readonly guardTrouble: string | null;
   /** What the guard did and will do without the daemon; absent: the daemon answers, or there is no guard. */
   readonly guard?: GuardFacts;
+  /** No daemon has run since this host booted, so nothing that one has stored about the resources is shown. */
+  readonly isFromEarlierBoot?: true;
   /** For each lost ticket, whether its resources have stopped. */
   readonly drains: readonly TicketDrain[];
   /** null: this host is not being fenced. */

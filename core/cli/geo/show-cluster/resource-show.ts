@@ -29,6 +29,8 @@ import {
   stateLines,
   type ShownState,
 } from '../resource/resource-status.ts';
+import { dirname } from 'node:path';
+import { isFromEarlierBoot, NOT_SINCE_BOOT, withoutStatus } from '../cib-access/stored-state.ts';
 import { showCib } from '../cib-access/show-cib.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { sectionOfCall } from '../cluster-options/settings-change.ts';
@@ -108,7 +110,10 @@ function levelLines(root: XmlElement): readonly string[] {
 export async function resourceStatus(call: Call, terminal: Terminal): Promise<ExitCode> {
   const noun = call.verb[0] ?? '';
   let missing: readonly string[] = [];
-  const chosen = ({ root }: CibSource): readonly ShownState[] => {
+  const isOutdated = ({ isFile, isPacemaker, path }: CibSource): boolean =>
+    !isFile && isPacemaker !== true && isFromEarlierBoot(dirname(path));
+  const chosen = (source: CibSource): readonly ShownState[] => {
+    const root = isOutdated(source) ? withoutStatus(source.root) : source.root;
     const ids = ofNoun(root, noun).map(idOf);
     const states = resourceStates(root).filter(({ id }) => ids.includes(id));
     missing = call.words
@@ -123,6 +128,15 @@ export async function resourceStatus(call: Call, terminal: Terminal): Promise<Ex
       return textOfLines(lines.length > 0 || missing.length > 0 ? lines : [none]);
     },
     json: (source) => ({ resources: chosen(source) }),
+    warnings: (source) =>
+      isOutdated(source)
+        ? [
+            warning(
+              'cluster-not-running',
+              `${NOT_SINCE_BOOT}, so it has neither started nor checked these resources`,
+            ),
+          ]
+        : [],
   });
   return missing.length === 0 ? exit : tellUnknown(missing, terminal);
 }

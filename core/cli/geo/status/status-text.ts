@@ -1,6 +1,6 @@
 /** Formats `geo status`: a verdict for each ticket, then the members, then what runs here. At most 80 columns. */
 import { fencingText, type TicketDrain } from '../../../cluster/cib/cluster-report.ts';
-import { instancesText } from '../../../cluster/scheduler/instances.ts';
+import { type Instance, instancesText } from '../../../cluster/scheduler/instances.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
@@ -224,13 +224,18 @@ function resourceLines(
     resources.map(({ id }) => id),
     2,
   );
+  // The only node of an embedded cluster is the member, which has its name in the lines above.
+  const site =
+    cluster.kind === 'embedded' ? readiness?.memberNames?.[ring?.server ?? ''] : undefined;
+  const withSiteName = (one: Instance): Instance =>
+    site === undefined || one.node === null ? one : { ...one, node: site };
   return [
     'Resources of this site:',
     ...nodeLines(cluster),
     ...resources.map((resource) => {
       const { id: name, instances, reason, tickets, state } = resource;
       const isTold = instances.length > 0 && state !== 'unknown';
-      const what = isTold ? instancesText(instances) : state;
+      const what = isTold ? instancesText(instances.map(withSiteName)) : state;
       // Which constraint ties it to the ticket is a detail.
       const why = reason === '' ? '' : `: ${reason.replaceAll(/ \(constraint [^)]+\)/g, '')}`;
       const tied = tickets.length === 0 ? '' : ` [${tickets.join(', ')}]`;

@@ -218,11 +218,18 @@ async function showDetails({ ring, cluster }: ShownStatus, terminal: Terminal): 
 }
 
 /** null: the CIB became unreadable after the table was printed. */
-async function detailsIn({ path, kind }: ClusterState): Promise<ClusterDetails | null> {
+async function detailsIn({
+  path,
+  kind,
+  isFromEarlierBoot,
+}: ClusterState): Promise<ClusterDetails | null> {
+  const { withoutStatus } = await import('../cib-access/stored-state.ts');
   const { clusterDetails } = await import('./cluster-details.ts');
   const { readAgain } = await import('../../../client/cluster/cib-source.ts');
   const source = await readAgain({ path, isFile: false, isPacemaker: kind === 'pacemaker' });
-  return source.ok ? clusterDetails(source.value.root) : null;
+  if (!source.ok) return null;
+  const { root } = source.value;
+  return clusterDetails(isFromEarlierBoot === true ? withoutStatus(root) : root);
 }
 
 /** Without a ring the JSON document has the same keys, all null. */

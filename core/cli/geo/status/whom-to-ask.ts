@@ -41,6 +41,7 @@ function leftAlone(ticket: string, cluster: ClusterState | null): Omit<LeftAlone
   const stopsAt = cluster?.guard?.stopsAt[ticket];
   const tied = (cluster?.resources ?? []).filter(({ tickets }) => tickets.includes(ticket));
   return {
+    isFromEarlierBoot: cluster?.isFromEarlierBoot === true,
     tied: tied.map(({ id }) => id),
     // What has failed may run in part, but nobody is served by it.
     running: tied.filter((one) => isRunning(one) && one.state !== 'failed').map(({ id }) => id),

@@ -198,7 +198,7 @@ test('a member without a quorum does not know who holds a ticket', () => {
     expect(latest({ ...standingRows[name][0], ...alone })).toEqual([
       'holder-silent',
       `the holder of db is unknown here: ${why} 35 s; another site may hold it`,
-      ...[at2, true],
+      ...[undefined, true],
     ]);
   expect(latest({ ...standingRows['holder-silent'][0], ...alone })[1]).toBe(
     `the holder of db is unknown here: ${why} 35 s; 192.0.2.12 or another site may hold it`,
@@ -229,7 +229,7 @@ test('several members that refuse one are right, a single one may be wrong itsel
   expect(first({ 2: key, 3: key })).toEqual([
     ...['key-refused', '192.0.2.11'],
     expect.stringMatching(
-      /^the key here differs from that of 192.0.2.12 and 192.0.2.13.*booth destroy.*booth invite 192.0.2.11.*booth join/,
+      /^the key here differs from that of 192.0.2.12 and 192.0.2.13.*booth destroy.*geo invite 192.0.2.11.*geo join/,
     ),
     'geo booth pull 192.0.2.12 && geo booth reload',
   ]);

@@ -7,6 +7,7 @@ import {
 } from '../../../../core/ring/view/headline-without-daemon.ts';
 
 const alone: LeftAlone = {
+  isFromEarlierBoot: false,
   tied: ['web'],
   running: ['web'],
   stoppedPid: null,
@@ -22,9 +23,14 @@ test.each<readonly [string, Partial<LeftAlone>, string]>([
     'still runs here until 10:56:53 (web): the daemon of this host does not answer',
   ],
   [
-    'the cluster will stop it',
+    'the guard is gone too',
     {},
-    'still runs here until its lease ends (web): the daemon of this host does not answer',
+    'may still run here (web), and no guard is about to stop it: the daemon of this host does not answer',
+  ],
+  [
+    'the host has booted since',
+    { isFromEarlierBoot: true, act: { ...act, failed: ['web'] } },
+    'not started here: the daemon has not run since this host booted; another site may hold the ticket',
   ],
   [
     'the daemon was lost before it wrote that it runs',

@@ -241,7 +241,33 @@ const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[]
     'this host is cut off, and another site had the ticket',
     { ticket: elsewhere, members: { 2: silent, 3: silent } },
     'unknown here: this host has reached no other member for 60 s; another site may hold it',
-    `on ${two}: geo booth ticket explain db`,
+    null,
+  ],
+  [
+    'this host is the only one left, and the lease has ended',
+    {
+      ticket: { ...elsewhere, state: 'unknown', leader: null, leaseLeftMs: null },
+      members: { 2: silent, 3: silent },
+    },
+    `unknown here: this host has reached no other member for 60 s; another site may hold it; only if ${two} and 192.0.2.13 are switched off: geo grant db ${one} --force --without-quorum`,
+    null,
+  ],
+  [
+    'the other members were rebuilt, and each names another site',
+    {
+      ticket: { ...elsewhere, state: 'unknown', leader: null, leaseLeftMs: null },
+      members: {
+        1: { ticket: { isHeldHere: false } },
+        2: {
+          ticket: {
+            obstacles: [{ code: 'revoke-unknown', message: 'x', next: `geo grant db ${two}` }],
+          },
+        },
+        3: { report: { takeovers: { db: { wouldVote: false, waitMs: 0 } } } },
+      },
+    },
+    `DOWN: no site holds it; it waits for an operator, because ${two} cannot know whether it was revoked`,
+    `on ${two}: geo grant db ${one}`,
   ],
   [
     'this host is cut off, and has stopped everything',
@@ -254,7 +280,7 @@ const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[]
       },
     },
     'unknown here: this host has reached no other member for 60 s; nothing runs here, and another site may hold it',
-    `on ${two}: geo booth ticket explain db`,
+    null,
   ],
   [
     'this host is cut off, and a stop hangs',
@@ -263,13 +289,13 @@ const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[]
       members: { 1: { ticket: { waitingFor: [hanging] } }, 2: silent, 3: silent },
     },
     'unknown here: this host has reached no other member for 60 s; web may still run here, and another site may hold it',
-    `on ${two}: geo booth ticket explain db`,
+    null,
   ],
   [
     'this host is cut off, and remembers that the ticket was revoked',
     { ticket: unheld, members: { 2: silent, 3: silent } },
     'unknown here: this host has reached no other member for 60 s; another site may hold it',
-    `on ${two}: geo booth ticket explain db`,
+    null,
   ],
   [
     'this host is cut off, and still holds the ticket',

@@ -248,9 +248,7 @@ describeWith(['linux', 'geobooth-build'], 'the built geo program', () => {
     const args = ['status', ...ring, '--state-dir', './state'];
     const page = await geo(...args);
     expect(page.code).toBe(1);
-    expect(page.stdout).toMatch(
-      /^web {2}still runs here until its lease ends \(web-ip\): [^]* geo booth start -c/,
-    );
+    expect(page.stdout).toMatch(/^web {2}may still run here \(web-ip\), [^]* geo booth start -c/);
     expect(page.stderr).toMatch(/^Error: cannot list tickets: /);
     const json = await geo(...args, '--output-format', 'json');
     expect(JSON.parse(json.stdout)).toMatchObject({

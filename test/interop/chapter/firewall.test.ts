@@ -1,0 +1,63 @@
+/** With a wrong firewall rule, every member says whether a failover would work, and the rule that status names repairs the ring. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { describeWith } from '../../support/requirements.ts';
+import { setUpDummyRing, succeed } from './dummy-ring.ts';
+import { hostNames, makeChapterHosts, type ChapterHosts, type HostName } from './hosts.ts';
+import { untilSaid } from './say.ts';
+
+const [one, two, arbitrator] = ['cluster1-node1', 'cluster2-node1', 'arbitrator-node'] as const;
+const TIMEOUT_MS = 300_000;
+const EMPTY =
+  'flush ruleset; add table ip f; add chain ip f incoming { type filter hook input priority 0; }; add chain ip f outgoing { type filter hook output priority 0; }';
+const [READY, UNPROTECTED, UNCONFIRMED] = [
+  '\\(ready\\)',
+  'UNPROTECTED: [^;]*UDP',
+  'failover not confirmed',
+];
+const fromArbitrator = 'incoming ip saddr 192.168.99.100';
+
+describeWith(['linux', 'root', 'namespaces', 'nft', 'geobooth-build'], 'a firewall', () => {
+  let hosts: ChapterHosts;
+  beforeAll(async () => {
+    hosts = await makeChapterHosts();
+    await setUpDummyRing(hosts);
+  }, TIMEOUT_MS);
+  afterAll(() => hosts.dispose(), TIMEOUT_MS);
+
+  test.each<[HostName, string[], string, string, string?]>([
+    [
+      two,
+      ['incoming udp dport 9929 drop', 'outgoing udp dport 9929 drop'],
+      'incoming and outgoing UDP',
+      UNPROTECTED,
+    ],
+    [two, [`${fromArbitrator} udp dport 9929 drop`], 'incoming UDP', UNPROTECTED],
+    [two, ['outgoing udp dport 9929 drop'], 'outgoing UDP', UNPROTECTED],
+    [arbitrator, ['incoming udp dport 9929 reject'], 'incoming UDP', UNPROTECTED],
+    [arbitrator, ['incoming iif eth0 tcp dport 9929 reject'], 'incoming TCP', READY],
+    [two, [`${fromArbitrator} tcp dport 9929 drop`], 'incoming TCP', READY, UNCONFIRMED],
+  ])(
+    'at %s with %j',
+    { timeout: TIMEOUT_MS },
+    async (host, rules, missing, verdict, atArbitrator = verdict) => {
+      const token = await succeed(hosts, one, 'geo booth ticket term db');
+      const wrong = rules.map((rule) => `add rule ip f ${rule}`);
+      await succeed(hosts, host, `nft '${[EMPTY, ...wrong].join('; ')}'`);
+      for (const member of hostNames) {
+        const first = `^db up at ${one}[^;]*; [^;]*${member === arbitrator ? atArbitrator : verdict}`;
+        const advice = `allow ${missing} port 9929 in the firewall of ${host}`;
+        await untilSaid(hosts, member, 'geo status', new RegExp(`${first}.* ${advice}`));
+      }
+      if (missing.includes('outgoing')) {
+        const move = await hosts.run(one, `geo move db ${two}`);
+        expect(move).toMatchObject({ code: 1, stderr: expect.stringContaining('UDP') as unknown });
+      }
+      const protocol = missing.slice(-3).toLowerCase();
+      for (const chain of missing.slice(0, -4).split(' and '))
+        await succeed(hosts, host, `nft insert rule ip f ${chain} ${protocol} dport 9929 accept`);
+      for (const member of hostNames)
+        await untilSaid(hosts, member, 'geo status', /^db up .*\(ready\)(?!.*firewall)/);
+      expect(await succeed(hosts, one, 'geo booth ticket term db')).toBe(token);
+    },
+  );
+});
