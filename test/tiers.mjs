@@ -55,6 +55,7 @@ export const tiers = {
     apply: { folder: 'test/interop/apply', workers: 2 },
     edits: { folder: 'test/interop/edits', workers: 1 },
     evidence: { folder: 'test/interop/evidence', workers: 3 },
+    advice: { folder: 'test/interop/advice', workers: 3 },
     pacemaker: { folder: 'test/interop/pacemaker', workers: 3 },
     postgres: { folder: 'test/interop/postgres', workers: 3 },
     // Tuning refuses short times on a disk that other tests keep busy.

@@ -183,7 +183,6 @@ function probeFindings({ target, probe }: Inspected): readonly Obstacle[] {
     {
       code: 'stop-unconfirmed',
       message: `unknown whether ${target.resource} runs here without the ticket: ${reasonIn(probe)}`,
-      next: `geo resource debug-monitor ${target.resource}`,
     },
   ];
 }

@@ -303,7 +303,7 @@ function obstacleOf(
   const { id, isBlocked, isFailed } = resource;
   if (heldBack === undefined) return [];
   if (heldBack.isUnpromoted === true) {
-    const message = `${id} is not promoted: ${heldBack.why}; its agent sets the score: run its monitor by hand to see why it does not`;
+    const message = `${id} is not promoted: ${heldBack.why}; its agent sets the score; to see why it does not, run its monitor with the line that this command prints`;
     return [
       {
         code: 'resource-held-back',
@@ -326,7 +326,7 @@ function obstacleOf(
   return [
     {
       code,
-      message: message + nextAttemptText(resource),
+      message: message + (isBlocked ? '; fix that first' : nextAttemptText(resource)),
       next: resourceCommand(cib, 'cleanup', [id]),
     },
   ];

@@ -59,7 +59,7 @@ function sendingOf(member: Member, { command, options, ticket }: RingMessage): I
 }
 
 export const twinsText = ({ member: { address } }: Peer): string =>
-  `two hosts run as ${address.text} at the same time, so neither of them counts; on the copy, usually the host that was started last: geo booth stop; then give it its own address`;
+  `two hosts run as ${address.text} at the same time, so neither of them counts; on the copy, usually the host that was started last: geo booth stop; then give it its own address; the other host counts again ${String(SILENT_LEASES)} leases later`;
 
 const tellTwins = (peer: Peer): MemberEffect => ({
   kind: 'event',

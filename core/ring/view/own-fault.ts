@@ -85,4 +85,4 @@ export function ownFaultFinding(
 
 /** The others do not trust a host that was set up again, so it cannot pull their key. */
 const rejoinText = (odd: string, model: string): string =>
-  `if ${odd} was rebuilt, run there: geo booth destroy; then on ${model}: geo invite ${odd}; then run the geo join that it prints`;
+  `if ${odd} was rebuilt, run there: geo booth stop && geo booth disable && geo booth destroy; then on ${model}: geo invite ${odd}; then run the geo join that it prints`;

@@ -137,7 +137,7 @@ function memberFindings(
     ...change,
     ...lacks,
     ...clockFindings(knowledge, one),
-    ...fileFindings(one),
+    ...fileFindings(one, seen),
   ];
 }
 
@@ -156,9 +156,16 @@ const shortcomingsOf = ({ address, report }: SeenMember): readonly Finding[] =>
     finding(isTrouble(code) ? code : 'other-obstacle', member, message, next),
   );
 
-function fileFindings({ address, report }: SeenMember): readonly Finding[] {
+function fileFindings(
+  { address, report }: SeenMember,
+  seen: readonly SeenMember[],
+): readonly Finding[] {
   if (report === null || report.config.file === report.config.running) return [];
-  const change = report.config.file === null ? 'is no longer readable' : 'was changed';
+  const { file, running } = report.config;
+  const change = file === null ? 'is no longer readable' : 'was changed';
   const message = `booth.conf of ${address} ${change}, but its daemon still uses the old version`;
-  return [finding('config-not-active', address, message, 'geo booth reload')];
+  if (file !== null) return [finding('config-not-active', address, message, 'geo booth reload')];
+  const model = seen.find((one) => one.isThere && one.report?.config.file === running);
+  const next = model === undefined ? null : `geo booth pull ${model.address}`;
+  return [finding('config-not-active', address, message, next)];
 }

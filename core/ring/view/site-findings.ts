@@ -84,7 +84,7 @@ export function withExport(found: Finding, { ticket, ring, holder }: SiteFacts):
   return finding(
     found.code,
     found.member ?? null,
-    `${found.message}; apply your ring file, or to print the commands that create the resources of ${model.address}, run there: geo resource config --output-format cmd`,
+    `${found.message}; apply your ring file, or to print the commands that create the resources of another site, run on ${model.address}: geo resource config --output-format cmd`,
   );
 }
 

@@ -4,7 +4,8 @@ import type { Here } from '../../../client/here/here.ts';
 import { mergeLocalConfig } from '../../../ring/config/local-config.ts';
 import { clusterOf, readKey, whoAmI } from '../../../client/here/member-and-key.ts';
 import { exposures } from '../../../ring/view/exposure.ts';
-import { folded } from '../../terminal/wrap-lines.ts';
+import { adviceLines } from '../../terminal/advice-lines.ts';
+import { withRingName } from '../ring-queries/ring-name.ts';
 import { printable, printJson, type Terminal } from '../../terminal/terminal.ts';
 import { ownKnowledge } from '../../../client/ring-knowledge.ts';
 import { clockCorrectionCheck } from './clock-correction.ts';
@@ -30,7 +31,7 @@ import { securityChecks } from './security-checks.ts';
 
 /** Exit code 0: no problems; 5: warnings; 1: errors. */
 export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const found = await examine(call);
+  const found = (await examine(call)).map((one) => forRing(call.here.configPath, one));
   const worst = (['error', 'warning'] as const).find((severity) =>
     found.some((one) => one.severity === severity),
   );
@@ -47,6 +48,12 @@ export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> 
   if (worst === undefined) return exitCode.success;
   return worst === 'error' ? exitCode.failure : exitCode.attention;
 }
+
+const forRing = (path: string, { message, next, ...found }: Diagnosis): Diagnosis => ({
+  ...found,
+  message: withRingName(path, message),
+  ...(next === undefined ? {} : { next: withRingName(path, next) }),
+});
 
 /** Runs all checks; skips those that need the result of a failed check. */
 export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<readonly Diagnosis[]> {
@@ -68,8 +75,8 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
       ? bad(
           'key',
           'warning',
-          'the ring has no key, so any host can send it messages',
-          'run booth-keygen FILE, copy FILE to all members, and write authfile = FILE into booth.conf',
+          'the ring has no key, so any host can send it messages; create a key, copy FILE to all members, add "authfile = FILE" to their booth.conf, and restart all daemons at the same time',
+          'booth-keygen FILE',
         )
       : key.ok
         ? good('key', `${config.authFile} is valid, and only its owner can read it`)
@@ -179,6 +186,6 @@ function named(found: Diagnosis, names: MemberNames): Diagnosis {
 
 /** A remedy is not folded: it can be copied. */
 function lineOf({ code, severity, message, next }: Diagnosis): string {
-  const line = folded(`${words[severity]} ${code}: ${message}`, 8);
+  const line = adviceLines(`${words[severity]} ${code}: `, message, 8).join('\n');
   return printable(`${line}\n${next === undefined ? '' : `        → ${next}\n`}`);
 }

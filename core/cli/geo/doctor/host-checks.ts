@@ -95,9 +95,8 @@ function journalCheck(path: string): Diagnosis {
   }
   const what =
     end.kind === 'corrupt' ? `damaged at byte ${String(end.atByte)}` : 'from a newer release';
-  const remedy =
-    'geo booth restart: the daemon keeps a copy, begins a new journal, and does not vote for a while';
-  return bad('journal', 'error', `${path} is ${what}`, remedy);
+  const message = `${path} is ${what}; at its next start the daemon keeps a copy, begins a new journal, and does not vote for a while`;
+  return bad('journal', 'error', message, 'geo booth restart');
 }
 
 /** geo compares the certificate itself, so only other clients notice that it has expired. */

@@ -2,7 +2,8 @@
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
 import { withNames, type MemberNames } from '../../../ring/view/member-names.ts';
-import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
+import { adviceLines } from '../../terminal/advice-lines.ts';
+import { foldedCommand } from '../../terminal/wrap-lines.ts';
 import { printable } from '../../terminal/terminal.ts';
 import type { Paint } from './colours.ts';
 import type { Severity } from '../../../base/problem.ts';
@@ -56,7 +57,7 @@ function findingLines(
   const or = isOther ? 'or, instead of the move, ' : '';
   const place = member === null || message.includes(member) ? '' : `${member}: `;
   return [
-    ...messageLines(oneLine(withNames(names, `${place}${message}`))).map((line) =>
+    ...adviceLines('  ', oneLine(withNames(names, `${place}${message}`)), 4).map((line) =>
       paint(weight, line),
     ),
     ...(next === null
@@ -64,13 +65,6 @@ function findingLines(
       : [foldedCommand(`    ${or}${stepText({ member, command: next }, names)}`, 6)]),
   ];
 }
-
-/** A message names commands if the operator has to choose. Each gets lines of its own, so that it can be copied. */
-const messageLines = (message: string): readonly string[] =>
-  message.split(/(?<=:) (geo [^;]+)(?:; )?/).flatMap((part, index) => {
-    if (index % 2 === 1) return foldedCommand(`      ${part}`, 8);
-    return part === '' ? [] : folded(`${index === 0 ? '  ' : '    '}${part}`, 4);
-  });
 
 const serviceFaults: readonly ReportedFinding['state'][] = [
   'resource-failed',

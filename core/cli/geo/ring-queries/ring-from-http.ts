@@ -5,6 +5,7 @@ import { type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { readinessOf } from '../../../client/ring-knowledge.ts';
 import { askRing } from '../../../client/ask-ring.ts';
+import { findingWithRingName, ticketWithRingName } from './ring-name.ts';
 import type { ShownRing } from './shown-status.ts';
 import type { Call } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
@@ -13,7 +14,14 @@ import { selectedPeer } from '../../terminal/selected-peer.ts';
 export async function ringReadiness(
   call: Pick<Call, 'flags' | 'here'>,
 ): Promise<Result<Readiness, readonly Problem[]>> {
-  return readinessOf(await selectedPeer(call));
+  const found = await readinessOf(await selectedPeer(call));
+  if (!found.ok) return found;
+  const { configPath } = call.here;
+  return ok({
+    ...found.value,
+    tickets: found.value.tickets.map((one) => ticketWithRingName(configPath, one)),
+    findings: found.value.findings.map((one) => findingWithRingName(configPath, one)),
+  });
 }
 
 /** Resolves with the ring in the form that `geo status` shows, with local times. */

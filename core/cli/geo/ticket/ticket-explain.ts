@@ -2,6 +2,7 @@
 import { Explanation } from '../../../ring/view/explanation.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import { findingWithRingName, ticketWithRingName } from '../ring-queries/ring-name.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { renderExplanation } from '../output/explanation-text.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
@@ -23,7 +24,12 @@ export async function explainTicket(call: Call, terminal: Terminal): Promise<Exi
     answer: Explanation,
   });
   if (!answer.ok) return tellErrors(terminal, answer.error.problems);
-  if (call.format === 'json') printJson(terminal, answer.value);
-  else terminal.out(renderExplanation(answer.value));
+  const { configPath } = call.here;
+  const explanation = {
+    ...ticketWithRingName(configPath, answer.value),
+    findings: answer.value.findings.map((one) => findingWithRingName(configPath, one)),
+  };
+  if (call.format === 'json') printJson(terminal, explanation);
+  else terminal.out(renderExplanation(explanation));
   return exitCode.success;
 }

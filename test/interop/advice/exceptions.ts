@@ -1,0 +1,43 @@
+// The problems for which no test follows a command. test/advice.test.ts fails for any other problem without a row.
+
+/** Their text suggests no command: they end without an operator, or need a repair outside of geobooth. */
+export const withoutCommand: readonly string[] = `
+  abstaining archive-failing archive-gap archive-unreadable being-moved booth-member clock-rate cluster-full
+  cluster-no-quorum cluster-slow cluster-unread cluster-unseen commits-unsynced copy-behind data-foreign data-missing
+  database-copying database-misconfigured database-starting floor-unsupported grant-not-stored handler-failed
+  journal-unusable keeper-failing keeper-locked-out keeper-silent kill-unavailable lease-not-enforced lost-in-move
+  members-changing no-guard no-spare-member no-standby-site not-authenticated not-confirmed one-way other-obstacle
+  packet-loss pooler-failing port-closed prerequisite-auto prerequisite-manual record-unsupported resources-differ
+  revoke-not-stored slot-keeps-wal slot-not-synced standby-name-taken still-stopping stop-unconfirmed takeover-excluded
+  ticket-missing version-differs volume-failing webhook-failing witness-unreachable`
+  .trim()
+  .split(/\s+/);
+
+/** They suggest a command, but no row runs it for them. */
+export const notFollowed: readonly (readonly [problem: string, command: string, why: string])[] = [
+  ['witness-clock', 'chronyc', 'Azurite does not check the time of a request'],
+  ['witness-unsafe', 'geo booth witness add', 'it needs a store that breaks its rules'],
+  [
+    'witness-outdated',
+    'geo booth witness add',
+    'it needs a witness that has missed two changes of the members',
+  ],
+  [
+    'database-stalled',
+    'geo postgres primary',
+    'it needs a keeper that is reachable, but does not answer',
+  ],
+  ['no-daemon', 'pcs', 'pcs starts a cluster through systemd, which these hosts lack'],
+  ['certificate', 'geo host auth', 'the row runs it, but not as a copy, because it needs a token'],
+  [
+    'stops-too-long',
+    'geo simulate ring',
+    'status shows that advice under the code slow-stops, which has a row',
+  ],
+  [
+    'granted-in-cluster',
+    'geo booth ticket unstandby',
+    'only the log has that advice; ticket-standby has a row',
+  ],
+  ['checkpoints', 'geo cluster cib', 'it says how to save a configuration, and the note stays'],
+];

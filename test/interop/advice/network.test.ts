@@ -1,0 +1,86 @@
+/** The advice for faults of the network. */
+import { waitUntil } from '../../support/wait-until.ts';
+import { unitFile } from '../chapter/typed-pages.ts';
+import { CUT, HEAL } from '../evidence/ring.ts';
+import { addresses } from '../postgres/database-hosts.ts';
+import { declareTable, type Situation } from './advice-table.ts';
+import { PATIENCE, readinessAt } from './follow-advice.ts';
+import { arbitrator, serviceLab } from './service-lab.ts';
+
+const drop = (chain: 'input' | 'output', rule: string) =>
+  `nft 'add table ip f; add chain ip f c { type filter hook ${chain} priority 0; }; add rule ip f c ${rule} drop'`;
+
+/** The network returns when a renewal has used most of its time. */
+async function delayRenewal(ring: Situation): Promise<void> {
+  const { say, holder } = ring;
+  const ticket = async () => (await readinessAt(ring, holder)).tickets[0];
+  await say(
+    holder,
+    'geo booth ticket update db expire=60 short-lease=40 && geo booth sync --activate',
+  );
+  const { headroomMs } = await waitUntil(
+    'a short lease',
+    async () => {
+      const now = await ticket();
+      return now.headroomMs > 15_000 && now.leaseLeftMs <= 40_000 && now;
+    },
+    PATIENCE,
+  );
+  await say(holder, drop('output', 'udp dport 9929'));
+  await waitUntil(
+    'a late renewal',
+    async () => (await ticket()).leaseLeftMs < 34_000 - 0.55 * headroomMs,
+    PATIENCE,
+  );
+  await say(holder, HEAL);
+}
+
+/** A clone of the arbitrator's machine is started in another network. It sends with the same address, and receives nothing. */
+async function startCopy({ hosts, say }: Situation): Promise<void> {
+  hosts.write('client', 'etc-systemd-system/booth@.service', unitFile('booth@.service'));
+  const original = hosts.folderOf(arbitrator);
+  await say(
+    'client',
+    `set -e; cp -a ${original}/etc-booth/. /etc/booth; cp -a ${original}/var-lib-geobooth/. /var/lib/geobooth
+    ip address add ${addresses[arbitrator]}/32 dev eth0; geo booth start`,
+  );
+}
+
+declareTable(['nft'], 'the advice for the network', serviceLab(), {
+  'this host is cut off': ({ say }) => ({
+    problem: 'cut-off',
+    runs: 'geo booth ticket explain',
+    source: 'first lines',
+    says: /unknown here/,
+    provoke: () => say(arbitrator, CUT),
+    shows: new RegExp(`${arbitrator} does not answer|${addresses[arbitrator]} does not answer`),
+    restore: () => say(arbitrator, HEAL),
+  }),
+  'the network drops large packets': ({ say, holder, standby }) => ({
+    problem: 'report-missing',
+    runs: 'ping',
+    at: holder,
+    provoke: () =>
+      say(
+        standby,
+        `${drop('output', 'oif eth0 ip length gt 700')} && geo resource meta svc priority=1`,
+      ),
+    shows: /100% packet loss/,
+    restore: () => say(standby, HEAL),
+  }),
+  'a renewal of a short lease was late': (ring) => ({
+    problem: 'lease-tight',
+    runs: 'geo booth ticket tune',
+    provoke: () => delayRenewal(ring),
+    shows: /round trip/,
+    changesRing: true,
+  }),
+  'two hosts run as the arbitrator': (ring) => ({
+    problem: 'runs-twice',
+    runs: 'geo booth stop',
+    at: ring.holder,
+    described: 'client',
+    provoke: () => startCopy(ring),
+    endsWithinMs: 240_000,
+  }),
+});

@@ -1,0 +1,151 @@
+/** The advice for a PostgreSQL database. */
+import { waitUntil } from '../../support/wait-until.ts';
+import { hostNames } from '../chapter/hosts.ts';
+import {
+  type DatabaseHosts,
+  installDebianClusters,
+  makeDatabaseHosts,
+  setUpRing,
+  sites,
+} from '../postgres/database-hosts.ts';
+import { type AdviceLab, declareTable, type Situation } from './advice-table.ts';
+import { PATIENCE } from './follow-advice.ts';
+import { arbitrator, hostOf } from './service-lab.ts';
+
+const DATA = '$(echo /var/lib/postgresql/[0-9]*)/main';
+
+async function databaseLab(register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> {
+  const hosts = await makeDatabaseHosts();
+  register(hosts);
+  await Promise.all([
+    installDebianClusters(hosts),
+    setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3'),
+  ]);
+  await hosts.sql(sites[0], "insert into commits values ('first')");
+  await hosts.say(sites[0], 'geo postgres primary db');
+  await hosts.say(sites[1], 'geo postgres standby db --replace-data');
+  const serves = (site) =>
+    hosts
+      .sql(site, "select not pg_is_in_recovery() from commits where id = 'first'")
+      .catch(() => 'f');
+  const serving = async () => {
+    const answers = await Promise.all(sites.map(serves));
+    return sites.filter((_, index) => answers[index] === 't');
+  };
+  return { hosts, hostOf, members: hostNames, sites, serving };
+}
+
+const whileStopped = ({ say }: Situation, site: string, script: string) =>
+  say(
+    site,
+    'geo resource disable postgres-db-clone --wait && cd / && runuser -u postgres -- bash -e && geo resource enable postgres-db-clone',
+    script,
+  );
+
+/** The holder returns from a snapshot, and the site with the later commit is down. */
+async function loseCommits(ring: Situation): Promise<void> {
+  const { hosts, say, holder, standby } = ring;
+  const folder = hosts.folderOf(holder);
+  await say(
+    holder,
+    `cd / && runuser -u postgres -- pg_basebackup -D ${DATA}.old -c fast -N && rm ${DATA}.old/backup_manifest`,
+  );
+  await hosts.sql(
+    holder,
+    "insert into commits values ('later'); select pg_switch_wal(); insert into commits values ('last')",
+  );
+  const floors = () =>
+    say(arbitrator, `grep -o '"floor":{[^}]*}' /var/lib/geobooth/booth/journal | tail -n 1`);
+  const before = await floors();
+  await hosts.sql(holder, 'select pg_switch_wal(); create table later (); checkpoint');
+  await waitUntil('a later floor', async () => (await floors()) !== before, PATIENCE);
+  await Promise.all([holder, standby].map(hosts.cutPower));
+  await say(arbitrator, `cd ${folder}/var-lib-postgresql/[0-9]* && rm -r main && mv main.old main`);
+  await hosts.restorePower(holder);
+}
+
+declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
+  'a setting needs a restart': ({ say, holder }) => ({
+    problem: 'restart-pending',
+    runs: 'geo postgres restart',
+    provoke: () => say(holder, 'geo postgres config db max_connections=110'),
+  }),
+  'a setting differs at the standby': ({ hosts, standby }) => ({
+    problem: 'database-differs',
+    runs: 'geo postgres config',
+    provoke: () =>
+      hosts.sql(standby, "alter system set statement_timeout = '1h'; select pg_reload_conf()"),
+    shows: /statement_timeout/,
+    restore: () =>
+      hosts.sql(standby, 'alter system reset statement_timeout; select pg_reload_conf()'),
+  }),
+  'the standby lacks a library': ({ hosts, say, holder, standby }) => ({
+    problem: 'database-differs',
+    runs: 'geo postgres accept',
+    provoke: async () => {
+      await say(standby, 'rm /usr/lib/postgresql/*/lib/ltree.so');
+      await hosts.sql(holder, 'create extension ltree');
+      await hosts.run(holder, `geo move db ${standby}`);
+    },
+    endsAt: holder,
+    restore: () => hosts.sql(holder, 'drop extension ltree'),
+  }),
+  'the role geobooth has another password': ({ hosts, holder }) => ({
+    problem: 'database-differs',
+    runs: 'geo postgres primary',
+    described: holder,
+    provoke: () => hosts.sql(holder, "alter role geobooth password 'another'"),
+  }),
+  'the password file of the standby is missing': ({ say, standby }) => ({
+    problem: 'database-differs',
+    runs: 'geo postgres standby',
+    provoke: () => say(standby, `rm ${DATA}.geobooth/pgpass`),
+  }),
+  'the standby has the data of another database': (ring) => ({
+    problem: 'copy-unusable',
+    runs: 'geo postgres standby',
+    provoke: () =>
+      whileStopped(
+        ring,
+        ring.standby,
+        `rm -r ${DATA}; $(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/initdb -N -D ${DATA}`,
+      ),
+    endsAt: ring.holder,
+  }),
+  'the standby was restored from a backup': (ring) => ({
+    problem: 'data-restored',
+    runs: 'geo postgres standby',
+    provoke: () => whileStopped(ring, ring.standby, `touch ${DATA}/recovery.signal`),
+    endsAt: ring.holder,
+  }),
+  'the primary was restored from a backup': (ring) => ({
+    problem: 'data-restored',
+    runs: 'geo postgres primary',
+    provoke: () =>
+      whileStopped(
+        ring,
+        ring.holder,
+        `touch ${DATA}/recovery.signal; echo "restore_command = 'false'" >>${DATA}/postgresql.auto.conf`,
+      ),
+    endsAt: ring.holder,
+  }),
+  'the holder has lost commits, and the standby returns too late': (ring) => ({
+    problem: 'data-outdated',
+    runs: 'geo postgres primary',
+    left: [ring.holder, arbitrator],
+    provoke: () => loseCommits(ring),
+    endsAt: ring.holder,
+    restore: async () => {
+      await ring.hosts.restorePower(ring.standby);
+      await ring.follow(arbitrator, { problem: 'data-ahead', runs: 'geo postgres standby' });
+    },
+  }),
+  'a site that has released its server knows the password': ({ say, holder, standby }) => ({
+    problem: 'password-known',
+    runs: 'geo postgres rotate-password',
+    source: 'doctor',
+    at: holder,
+    provoke: () => say(standby, 'geo postgres release db'),
+    changesRing: true,
+  }),
+});

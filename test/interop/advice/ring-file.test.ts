@@ -1,0 +1,88 @@
+/** The advice for a ring that is managed with a file. Its arbitrator only votes. */
+import { atLabAddresses, cloud, FILE, lyon, operate, paris } from '../apply/applied-ring.ts';
+import { hostNames } from '../chapter/hosts.ts';
+import { addresses, type DatabaseHosts, makeDatabaseHosts } from '../postgres/database-hosts.ts';
+import { type AdviceLab, declareTable } from './advice-table.ts';
+import { followAdvice } from './follow-advice.ts';
+import { CONF, hostOf, NEW_KEY, serviceLabOf, withReset } from './service-lab.ts';
+
+const THIRD = 'cluster3-node1';
+const fill = { FILE };
+const hostsByName = { paris, lyon, cloud };
+const text = atLabAddresses(`sites:
+  paris: 192.0.2.1
+  lyon: 192.0.2.2
+arbitrators:
+  cloud: 192.0.2.3
+tickets:
+  db:
+    failover: 30s
+    start-at: paris
+    resources:
+      - { name: svc, agent: ocf:geobooth:dummy, parameters: { state: /run/svc }, operations: { stop: { timeout: 4s } } }
+`);
+
+/** The ring is set up by following the first lines of status. */
+async function fileLab(register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> {
+  const hosts = await makeDatabaseHosts(THIRD);
+  register(hosts);
+  const lab = { ...serviceLabOf(hosts), hostOf: (member) => hostsByName[member] ?? hostOf(member) };
+  const ring = operate(hosts, [...hostNames, THIRD]);
+  ring.save(text);
+  const { invitations } = await ring.apply(paris, '', 4);
+  for (const [index, host] of [lyon, cloud].entries())
+    await followAdvice({ ...lab, members: [paris] }, paris, {
+      problem: 'member-silent',
+      runs: 'geo join',
+      says: new RegExp(addresses[host]),
+      input: invitations[index].invitation,
+    });
+  await followAdvice(lab, cloud, {
+    problem: 'not-set-up',
+    runs: 'geo apply',
+    source: 'first lines',
+    says: /geo apply/,
+    fill,
+  });
+  return withReset(lab);
+}
+
+declareTable([], 'the advice for a ring with a file', fileLab, {
+  'a site has missed a run': ({ hosts, say, holder, standby }) => ({
+    problem: 'definitions-differ',
+    runs: 'geo apply',
+    fill,
+    provoke: async () => {
+      await say(standby, 'geo booth stop');
+      operate(hosts, hostNames).save(text.replace('timeout: 4s', 'timeout: 3s'));
+      await say(holder, `geo apply ${FILE} --skip-offline`);
+      await say(standby, 'geo booth start');
+    },
+  }),
+  'the key of the arbitrator is refused': ({ say, holder }) => ({
+    problem: 'key-refused',
+    runs: 'geo booth pull',
+    at: holder,
+    provoke: () => say(cloud, `geo booth stop && ${NEW_KEY} && geo booth start`),
+  }),
+  'booth.conf was changed at the arbitrator': ({ say }) => ({
+    problem: 'config-differs',
+    runs: 'geo booth sync',
+    provoke: () => say(cloud, `echo '# edit' >>${CONF} && geo booth reload`),
+  }),
+  'a new site has only joined': ({ hosts, say }) => ({
+    problem: 'not-a-member',
+    runs: 'geo apply',
+    source: 'first lines',
+    says: /not a member/,
+    at: THIRD,
+    fill,
+    provoke: async () => {
+      const ring = operate(hosts, [...hostNames, THIRD]);
+      ring.save(text.replace('arbitrators:', `  nice: ${addresses[THIRD]}\narbitrators:`));
+      const { invitations } = await ring.apply(paris, '', 4);
+      await say(THIRD, 'geo join', invitations[0].invitation);
+    },
+    changesRing: true,
+  }),
+});

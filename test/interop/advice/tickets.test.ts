@@ -1,0 +1,166 @@
+/** The advice for tickets that no site can take, or that two sites hold. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import {
+  encodeEntries,
+  encodeHeader,
+  readJournal,
+} from '../../../core/daemon/journal/journal-format.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { CUT, HEAL } from '../evidence/ring.ts';
+import { addresses } from '../postgres/database-hosts.ts';
+import { declareTable, type Situation } from './advice-table.ts';
+import { PATIENCE, readinessAt, rootOf } from './follow-advice.ts';
+import { arbitrator, serviceLab, STATE } from './service-lab.ts';
+
+const ALONE = 'geo grant db --force --without-quorum';
+
+/** Only a bug freezes a ticket, so this writes the record that such a bug leaves in the journal. */
+async function freezeTicket({ hosts, say }: Situation, host: string): Promise<void> {
+  await say(host, 'geo booth stop');
+  const path = `${rootOf(hosts, host)}${STATE}/journal`;
+  const { header, entries } = readJournal(readFileSync(path));
+  const frozen = { sinceEpochMs: Date.now(), why: 'internal check failed' };
+  const changed = entries.map((entry) => (entry.kind === 'ticket' ? { ...entry, frozen } : entry));
+  writeFileSync(path, Buffer.concat([encodeHeader(header), encodeEntries(1, changed)]));
+  await say(host, 'geo booth start');
+}
+
+const untilSilent = (ring: Situation, at: string, lost: string) =>
+  waitUntil(
+    `${at} to miss ${lost}`,
+    async () => (await readinessAt(ring, at)).absent.includes(addresses[lost]),
+    PATIENCE,
+  );
+
+async function runOnBothSides(ring: Situation): Promise<void> {
+  const { say, holder, standby, serving } = ring;
+  await say(standby, CUT);
+  for (const lost of [holder, arbitrator]) await untilSilent(ring, standby, lost);
+  await say(standby, ALONE);
+  await waitUntil('the second service', () => serving().length === 2, PATIENCE);
+  await say(standby, HEAL);
+}
+
+declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
+  'a ticket is frozen': (ring) => ({
+    problem: 'ticket-frozen',
+    runs: 'geo booth ticket unfreeze',
+    provoke: () => freezeTicket(ring, ring.standby),
+  }),
+  'only one site is left': ({ hosts, holder, standby }) => ({
+    problem: 'no-quorum',
+    runs: 'geo grant',
+    says: /alone/,
+    at: standby,
+    left: [standby],
+    provoke: () => Promise.all([holder, arbitrator].map(hosts.cutPower)),
+    restore: () => Promise.all([holder, arbitrator].map(hosts.restorePower)),
+  }),
+  'the data of the site without a quorum is to be kept': (ring) => ({
+    problem: 'rival-site',
+    runs: `geo revoke db ${ring.holder}`,
+    overlaps: true,
+    provoke: () => runOnBothSides(ring),
+    endsAt: ring.standby,
+  }),
+  'the data of the site with the quorum is to be kept': (ring) => ({
+    problem: 'rival-site',
+    runs: `geo revoke db ${ring.standby}`,
+    overlaps: true,
+    provoke: () => runOnBothSides(ring),
+    endsAt: ring.holder,
+  }),
+  'a holder in maintenance mode is lost': (ring) => {
+    const { say, hosts, holder, standby } = ring;
+    return {
+      problem: 'failover-paused',
+      runs: 'geo grant',
+      left: [standby, arbitrator],
+      provoke: async () => {
+        await say(holder, 'geo property set maintenance-mode=true --wait');
+        await waitUntil(
+          'the pause',
+          async () =>
+            (await readinessAt(ring, arbitrator)).findings.some(
+              ({ state }) => state === 'failover-paused',
+            ),
+          PATIENCE,
+        );
+        await hosts.cutPower(holder);
+      },
+      says: /only if .* is lost/,
+      restore: async () => {
+        await hosts.restorePower(holder);
+        await waitUntil(
+          'the daemon',
+          () => say(holder, 'geo property set maintenance-mode=false').then(() => true),
+          PATIENCE,
+        );
+      },
+    };
+  },
+  'the last site has made the ticket manual': ({ hosts, say, holder, standby }) => ({
+    problem: 'without-quorum',
+    runs: 'geo revoke',
+    says: /manual/,
+    provoke: async () => {
+      await Promise.all([holder, arbitrator].map(hosts.cutPower));
+      await say(
+        standby,
+        'geo booth stop && geo booth ticket update db mode=manual && geo booth start && geo grant db --force',
+      );
+      await Promise.all([holder, arbitrator].map(hosts.restorePower));
+    },
+    endsAt: standby,
+  }),
+  'the holder is lost, and the arbitrator has lost its journal': ({
+    say,
+    hosts,
+    holder,
+    standby,
+  }) => ({
+    problem: 'revoke-unknown',
+    runs: 'geo grant',
+    says: /--force/,
+    at: standby,
+    left: [standby, arbitrator],
+    provoke: async () => {
+      await say(arbitrator, `geo booth stop && rm ${STATE}/journal`);
+      await hosts.cutPower(holder);
+      await say(arbitrator, 'geo booth start');
+    },
+    restore: () => hosts.restorePower(holder),
+  }),
+});
+
+declareTable(['nft'], 'the advice for manual tickets', serviceLab('mode=manual'), {
+  'the holder is lost': ({ hosts, holder, standby, follow }) => ({
+    problem: 'holder-lost',
+    runs: 'geo grant',
+    source: 'first lines',
+    says: /no site takes a manual ticket/,
+    at: standby,
+    left: [standby, arbitrator],
+    overlaps: true,
+    provoke: () => hosts.cutPower(holder),
+    restore: async () => {
+      await hosts.restorePower(holder);
+      await follow(holder, {
+        problem: 'held-twice',
+        runs: 'geo revoke',
+        source: 'first lines',
+        says: /HELD TWICE/,
+      });
+    },
+    endsAt: standby,
+  }),
+  'the ticket is to become automatic': (ring) => ({
+    problem: 'guarantee',
+    runs: 'geo revoke',
+    source: 'doctor',
+    says: /manual-ticket/,
+    fill: { TICKET: 'db', SITE: ring.holder },
+    endsAt: ring.holder,
+    changesRing: true,
+  }),
+});

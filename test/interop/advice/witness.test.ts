@@ -1,0 +1,138 @@
+/** The advice for a witness. Its store is Azurite, whose probe is quick, and whose tokens can expire. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ACCOUNT, azuriteLine, sasToken } from '../../lab/object-stores.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { shellLine, STORE_HOST } from '../chapter/store-host.ts';
+import {
+  addresses,
+  type DatabaseHosts,
+  makeDatabaseHosts,
+  setUpRingOfSites,
+  sites,
+} from '../postgres/database-hosts.ts';
+import { type AdviceLab, declareTable, type Situation } from './advice-table.ts';
+import { PATIENCE } from './follow-advice.ts';
+import { CREATE, serviceLabOf, TIMES } from './service-lab.ts';
+
+const CONTAINER = `http://${addresses[STORE_HOST]}:10000/${ACCOUNT}/ring`;
+const SETTINGS = '/etc/booth/booth.witness';
+const DAY_MS = 86_400_000;
+const token = (days = 90, rights = 'rcwd') => sasToken(rights, Date.now() + days * DAY_MS);
+let objects = 0;
+const objectUrl = (number = objects) => `${CONTAINER}/witness${number}`;
+
+function credentials(hosts: DatabaseHosts): string {
+  const path = join(hosts.folderOf(STORE_HOST), 'azure.ini');
+  writeFileSync(path, `sas_token = ${token()}\n`, { mode: 0o600 });
+  return path;
+}
+
+const request = (hosts: DatabaseHosts, method: string, body?: string) =>
+  hosts.say(
+    STORE_HOST,
+    `curl -sSf -X ${method} -H 'x-ms-blob-type: BlockBlob' ${body === undefined ? '' : '--data-binary @-'} '${objectUrl()}?${token()}'`,
+    body,
+  );
+
+async function witnessLab(register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> {
+  const hosts = await makeDatabaseHosts();
+  register(hosts);
+  const store = azuriteLine({ folder: '', address: addresses[STORE_HOST], port: 10_000 });
+  await hosts.say(STORE_HOST, `${shellLine(store)} >/dev/null 2>&1 </dev/null &`);
+  await setUpRingOfSites(hosts, sites, TIMES);
+  const create = `curl -sSf -X PUT -d '' '${CONTAINER}?restype=container&${token()}'`;
+  await waitUntil('the store', () => hosts.say(STORE_HOST, create).then(() => true), PATIENCE);
+  await hosts.say(
+    sites[0],
+    `geo booth witness add ${objectUrl()} --credentials ${credentials(hosts)}`,
+  );
+  await Promise.all(sites.map((site) => hosts.say(site, CREATE)));
+  await hosts.say(sites[0], 'geo grant db -w');
+  return serviceLabOf(hosts, sites);
+}
+
+const setToken = ({ say }: Situation, text: string) =>
+  Promise.all(
+    sites.map((site) =>
+      say(
+        site,
+        `sed -i 's|^sas_token = .*|sas_token = ${text.replaceAll('&', '\\&')}|' ${SETTINGS}`,
+      ),
+    ),
+  );
+
+const newCredentials = ({ hosts }: Situation) => ({
+  fill: { FILE: credentials(hosts), URL: objectUrl() },
+});
+
+const newObject = ({ hosts }: Situation) => ({
+  fill: { FILE: credentials(hosts), 'NEW-URL': objectUrl(objects + 1) },
+  restore: () => Promise.resolve((objects += 1)),
+});
+
+declareTable(['object-stores'], 'the advice for a witness', witnessLab, {
+  'one site lacks the settings': ({ say, standby }) => ({
+    problem: 'witness-unset',
+    runs: 'geo booth witness update',
+    provoke: () => say(standby, `rm ${SETTINGS}`),
+  }),
+  'the doctor of a site finds that it lacks the settings': ({ say, holder, standby }) => ({
+    problem: 'witness',
+    runs: 'geo booth witness update',
+    source: 'doctor',
+    at: standby,
+    described: holder,
+    provoke: () => say(standby, `rm ${SETTINGS}`),
+  }),
+  'all sites lack the settings': (ring) => ({
+    problem: 'witness-unset',
+    runs: 'geo booth witness update URL',
+    provoke: () => Promise.all(sites.map((site) => ring.say(site, `rm ${SETTINGS}`))),
+    ...newCredentials(ring),
+  }),
+  'the store refuses the token': (ring) => ({
+    problem: 'witness-denied',
+    runs: 'geo booth witness update',
+    provoke: () => setToken(ring, token().replace(/sig=.{4}/, 'sig=AAAA')),
+    ...newCredentials(ring),
+  }),
+  'the token expires soon': (ring) => ({
+    problem: 'witness-expiring',
+    runs: 'geo booth witness update',
+    provoke: () => setToken(ring, token(1)),
+    ...newCredentials(ring),
+  }),
+  'the token has expired': (ring) => ({
+    problem: 'witness-expired',
+    runs: 'geo booth witness update',
+    provoke: () => setToken(ring, token(-1)),
+    ...newCredentials(ring),
+  }),
+  'the object was deleted': (ring) => ({
+    problem: 'witness-deleted',
+    runs: 'geo booth witness add',
+    provoke: () => request(ring.hosts, 'DELETE'),
+    ...newObject(ring),
+  }),
+  'the object was overwritten': (ring) => ({
+    problem: 'witness-garbled',
+    runs: 'geo booth witness add',
+    provoke: () => request(ring.hosts, 'PUT', '{"some":"thing"}'),
+    ...newObject(ring),
+  }),
+  'the object was restored to an older version': (ring) => ({
+    problem: 'witness-restored',
+    runs: 'geo booth witness add',
+    provoke: async () => {
+      const old = await request(ring.hosts, 'GET');
+      await waitUntil(
+        'a renewal',
+        async () => (await request(ring.hosts, 'GET')) !== old,
+        PATIENCE,
+      );
+      await request(ring.hosts, 'PUT', old);
+    },
+    ...newObject(ring),
+  }),
+});
