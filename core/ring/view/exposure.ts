@@ -67,8 +67,8 @@ const texts = {
     'bring back, rebuild or replace the lost members',
   ],
   'manual-ticket': [
-    'a ticket is manual',
-    `revoke it, and run: ${updateCommand('TICKET', 'mode=automatic')}`,
+    'a ticket is manual, and making it automatic interrupts its service',
+    `geo revoke TICKET && ${updateCommand('TICKET', 'mode=automatic')} && geo grant TICKET SITE`,
   ],
   'short-acquire-after': [
     'acquire-after is shorter than the stops',

@@ -92,7 +92,7 @@ function brokenPathFinding(
     return finding(
       'report-missing',
       address,
-      `${address} runs, but its report does not arrive; if that lasts, the network may drop large packets, so check its MTU: ping -M do -s 1472 ${address}`,
+      `${address} runs, but its report does not arrive; if that lasts, the network may drop large packets, so check its MTU: ping -c 3 -M do -s 1472 ${address}`,
     );
   const isOneWay =
     code === 'no-connection' &&

@@ -3,6 +3,7 @@ import { fencingText, type TicketDrain } from '../../../cluster/cib/cluster-repo
 import { type Instance, instancesText } from '../../../cluster/scheduler/instances.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
+import { adviceLines } from '../../terminal/advice-lines.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { nameOf, withNames, type MemberNames } from '../../../ring/view/member-names.ts';
 import { marginText, outlookLines } from '../output/explanation-text.ts';
@@ -70,7 +71,8 @@ function entryText(
     head.length + 2 > column ? `\n${' '.repeat(column)}` : ' '.repeat(column - head.length);
   // A line does not end with "next:", without the site that it is about.
   const held = oneLine(text).replace('next: ', 'next:\u00a0');
-  const body = folded(`${' '.repeat(column)}${held}`, column)
+  const body = adviceLines(' '.repeat(column), held, column)
+    .join('\n')
     .replace('\u00a0', ' ')
     .slice(column);
   return `${head}${gap}${paint(weight, body)}`;
