@@ -51,7 +51,7 @@ export const stateFiles = {
   'invitations.json': file('secret', 'the open invitations of `geo apply`, so that a second run prints the same ones', 'the next run prints new ones, which replace the old ones'),
   'ring-id': file('text', 'the label `ring` of the [metrics](monitoring.md#what-the-metrics-say)', 'the other members supply it'),
   'known-members.json': file('text', 'the [names](configuration.md#names) of the members, and which tickets have resources at each site', 'a member that does not answer is shown by its address'),
-  'ring-settings.json': file('text', 'whether [`move-on-failure`](tickets.md#when-the-holder-cannot-run-the-service) is on in the ring', 'the other members supply it'),
+  'ring-settings.json': file('text', 'whether [`move-on-failure`](failover-policy.md#when-the-holder-cannot-run-the-service) is on in the ring', 'the other members supply it'),
   'services.json': file('text', 'where the service of each ticket was last seen, and since when it is down', 'the history lacks the end of an outage that is in progress'),
   'revoke-cost': file('text', 'how long the cluster needs to revoke a ticket', '[no limit](#how-many-tickets-a-site-can-hold) until it is measured again'),
   'member-addresses.json': file('text', 'the last addresses of members that have host names', 'the next start needs the name service'),

@@ -11,8 +11,8 @@ arbitrators:
 # settings: { watchdog: /dev/watchdog }
 tickets:
   db:
-    # The stop timeouts below are part of this time.
-    failover: 90s
+    # The stop timeouts below are part of this time. The service survives a network outage of 26 s.
+    failover: 120s
     start-at: paris
     resources:
       - name: dbdata

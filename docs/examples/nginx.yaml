@@ -9,8 +9,8 @@ arbitrators:
   cloud: 192.168.99.100
 tickets:
   web:
-    # The stop timeouts below are part of this time.
-    failover: 60s
+    # The stop timeouts below are part of this time. The service survives a network outage of 28 s.
+    failover: 90s
     start-at: paris
     resources:
       - name: webdata

@@ -14,6 +14,7 @@ witness:
   credentials: witness.ini
 tickets:
   db:
+    # The database survives a network outage of more than 15 s.
     failover: 45s
     # This site has the data.
     start-at: paris

@@ -8,13 +8,14 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { standings, troubles } from '../../core/ring/report/named-state.ts';
 import { routes } from '../../core/api/routes.ts';
-import { boothCommands } from '../../core/cli/geo/commands/booth-commands.ts';
+import type { Need } from '../../core/api/caller-rights.ts';
 import { geo as geoTable } from '../../site/geo-with-kinds.ts';
 import { exitCodeTable, meaningWithCommands } from '../../core/client/exit-code.ts';
 import { keywordMarkdown } from '../../core/ring/config/keyword-help.ts';
 import { localKeys } from '../../core/ring/config/local-config.ts';
 import { codes } from '../../core/base/codes.ts';
 import { stateFiles, type InReport } from '../../core/host/state-files.ts';
+import { routeName } from '../smoke/rights-table.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -44,6 +45,15 @@ const inReport: Readonly<Record<InReport, string>> = {
   decoded: 'yes',
   unneeded: 'no',
   secret: 'never',
+};
+
+/** Any other need is the name of a right. */
+const needs: Readonly<Partial<Record<Need, string>>> = {
+  none: 'nothing',
+  known: 'any token',
+  invited: 'an invitation',
+  data: '*key*',
+  local: 'the socket',
 };
 
 const generated: Readonly<Record<string, () => string>> = {
@@ -88,13 +98,14 @@ const generated: Readonly<Record<string, () => string>> = {
         means,
       ]),
     ),
-  'ring-commands': () =>
+  routes: () =>
     table(
-      ['command', 'what it does'],
-      boothCommands.map(({ name, takes, does }) => {
-        const [first = ''] = name.split('|');
-        return [`\`${`geo ${first} ${takes}`.trimEnd()}\``, does];
-      }),
+      ['Request', 'Needs', 'Answer or effect'],
+      Object.values(routes).map(({ method, url, need, summary }) => [
+        `\`${routeName(method, url)}\``,
+        needs[need] ?? `*${need}*`,
+        summary,
+      ]),
     ),
 };
 
@@ -214,10 +225,12 @@ describe('names that the manual explains', () => {
   });
 });
 
-test('every request that is answered over HTTP is in its table', () => {
-  const text = section('Requests');
-  const missing = Object.values(routes)
-    .map(({ method, url }) => `${method} ${url.replace(':ticket', 'T').replace(':id', 'ID')}`)
-    .filter((request) => !['`', '?'].some((end) => text.includes(`\`${request}${end}`)));
-  expect(missing).toEqual([]);
+test('the figures of the README are those of the page on performance', () => {
+  const rowsOf = (text: string) =>
+    [...text.matchAll(/^\| ([^|]+) \| ([\d.]+ s)[^|]*\| ([\d.]+ s)/gm)].map(
+      ([, ...cells]) => cells,
+    );
+  const headline = rowsOf(read('README.md'));
+  expect(headline).toHaveLength(2);
+  expect(rowsOf(read('docs/performance.md'))).toEqual(expect.arrayContaining(headline));
 });

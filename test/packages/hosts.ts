@@ -9,8 +9,7 @@ import { boot, type Container } from './container.ts';
 const MINUTES = 60_000;
 const cache = resolve('node_modules/.cache/geobooth-systems');
 /** What the README expects on a site, and what any server has. */
-const installed =
-  'systemd,systemd-sysv,dbus,iproute2,procps,wget,apache2,resource-agents,libxml2-utils';
+const installed = 'systemd,systemd-sysv,dbus,iproute2,procps,wget,resource-agents,libxml2-utils';
 
 /** A fresh system in a folder, made once; `also`: more packages, of which the first names the folder. */
 export async function systemOf(release: string, ...also: readonly string[]): Promise<string> {
@@ -99,10 +98,7 @@ export async function freshHosts<Name extends string>(
   try {
     for (const name of names) await restorePower(name);
     const lines = names.map((name) => `${plans[name].address} ${name}`).join('\n');
-    for (const name of names) {
-      await host(name).say(`cat >>/etc/hosts <<'END'\n${lines}\nEND`);
-      await host(name).say('systemctl disable --now apache2');
-    }
+    for (const name of names) await host(name).say(`cat >>/etc/hosts <<'END'\n${lines}\nEND`);
     return { host, cutPower, restorePower, dispose };
   } catch (error) {
     await dispose();

@@ -1,5 +1,5 @@
 /**
- * The exceptions to the guarantee that a service never runs at two sites. The table in `docs/concepts.md` has the
+ * The exceptions to the guarantee that a service never runs at two sites. The table in `docs/guarantee.md` has the
  * same names. A checker may excuse an overlap only with one of these, and must count it.
  */
 export const EXCEPTIONS = {

@@ -7,7 +7,7 @@ import { updateCommand } from '../report/slow-stops.ts';
 import { namesIn } from '../report/named-state.ts';
 
 export interface Exposure {
-  /** As in the table of docs/concepts.md. */
+  /** As in the table of docs/guarantee.md. */
   readonly exception: string;
   readonly cause: string;
   readonly remedy: string;

@@ -6,10 +6,10 @@ import { tellStory } from '../chapter/story.ts';
 import { ringByCommands, runbook, shownConfiguration } from '../chapter/typed-pages.ts';
 import { cloud, labNeeds, lyon, operate, paris, SLOW } from './applied-ring.ts';
 
-describeWith([...labNeeds, 'ocf-agents'], 'the runbooks', () => {
+describeWith([...labNeeds, 'ocf-agents', 'nginx'], 'the runbooks', () => {
   let hosts, ring, story;
   afterAll(() => hosts.dispose());
-  const pidAt = (host) => ring.say(host, 'cat /run/apache.pid');
+  const pidAt = (host) => ring.say(host, 'cat /run/nginx.pid');
 
   test('a ring that was set up with commands is exported', SLOW, async () => {
     hosts = await makeChapterHosts();
@@ -57,7 +57,7 @@ describeWith([...labNeeds, 'ocf-agents'], 'the runbooks', () => {
   test('the rebuilt hosts take over', SLOW, async () => {
     await hosts.cutPower(lyon);
     await story.untilOnlyAt(1);
-    await ring.say(paris, 'geo booth ticket held apacheticket');
+    await ring.say(paris, 'geo booth ticket held web');
   });
 
   test('the last site runs the service while the other hosts are rebuilt', SLOW, async () => {
@@ -67,7 +67,7 @@ describeWith([...labNeeds, 'ocf-agents'], 'the runbooks', () => {
     await ring.wipe(paris);
     await ring.until(lyon, 'geo status | grep -e --without-quorum');
     await story.type(runbook('Only one site is left'));
-    await ring.until(lyon, 'test -s /run/apache.pid');
+    await ring.until(lyon, 'test -s /run/nginx.pid');
     const before = await pidAt(lyon);
     await story.type([
       ...runbook('Rebuild the arbitrator').slice(0, -1),

@@ -16,7 +16,7 @@ export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
   const invitations: string[] = [];
   /** Asked from the arbitrator: the addresses are where clients look for them. */
   const serves = async (page: string): Promise<boolean> => {
-    const wget = `wget -q -O /dev/null -T 2 -t 1 http://${page}/server-status`;
+    const wget = `wget -q -O /dev/null -T 2 -t 1 http://${page}/`;
     return (await hosts.run('arbitrator-node', wget)).code === 0;
   };
   return {
@@ -30,7 +30,7 @@ export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
     /** Each line must succeed. `geo apply` may wait for hosts that it has invited, and `geo diff` must show a difference. */
     type: async (lines: readonly TypedLine[]): Promise<void> => {
       for (const { host, command } of lines) {
-        const input = command.endsWith('booth join') ? invitations.shift() : '';
+        const input = command.endsWith('geo join') ? invitations.shift() : '';
         const { code, stdout, stderr } = await hosts.run(host, sudo + command, input);
         const printed = stdout.match(/^sudo geo join .*/gm) ?? [];
         const expected = command.includes('geo diff')
@@ -59,7 +59,7 @@ export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
       waitUntil(
         'site 1 to be ready for the ticket',
         async () => {
-          const trial = 'geo move apacheticket 192.168.11.100 --dry-run';
+          const trial = 'geo move web 192.168.11.100 --dry-run';
           return (await hosts.run(host, trial)).code === 0;
         },
         patience,

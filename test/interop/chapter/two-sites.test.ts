@@ -8,7 +8,7 @@ import { twoSites, unitFile, type TypedLine } from './typed-pages.ts';
 const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 const [one, two] = sites;
 const [setUp = [], takeOver = [], repair = []] = twoSites;
-const REVOKE = 'geo revoke apacheticket cluster1-node1';
+const REVOKE = 'geo revoke web cluster1-node1';
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build'] as const;
 const STORY_MS = 300_000;
 
@@ -41,7 +41,7 @@ describeWith(needs, 'two sites without an arbitrator', () => {
 
   test('are set up with a warning, and nothing else is wrong', { timeout: STORY_MS }, async () => {
     expect(await type(setUp)).toContain('cannot fail over automatically');
-    const status = await says(two, 'geo status', /^apacheticket up at cluster1-node1/);
+    const status = await says(two, 'geo status', /^web up at cluster1-node1/);
     expect(status).toContain('no automatic failover');
     expect(status).not.toMatch(/stops all tickets|arbitrator/);
   });
@@ -54,11 +54,11 @@ describeWith(needs, 'two sites without an arbitrator', () => {
       const status = await says(two, 'geo status', /only if nothing runs at cluster1-node1/);
       expect(status).not.toMatch(/are needed|neither take/);
       await type(takeOver);
-      await says(two, 'geo status', /^apacheticket up at cluster2-node1/);
-      await type([{ host: two, command: 'geo revoke apacheticket' }]);
+      await says(two, 'geo status', /^web up at cluster2-node1/);
+      await type([{ host: two, command: 'geo revoke web' }]);
       await says(two, 'geo resource status', /Stopped/);
-      await type([{ host: two, command: 'geo grant apacheticket' }]);
-      await says(two, 'geo status', /^apacheticket up at cluster2-node1/);
+      await type([{ host: two, command: 'geo grant web' }]);
+      await says(two, 'geo status', /^web up at cluster2-node1/);
     },
   );
 
@@ -68,18 +68,14 @@ describeWith(needs, 'two sites without an arbitrator', () => {
     async () => {
       await hosts.restorePower(one);
       for (const host of sites) {
-        for (const line of ['geo status', 'geo booth ticket explain apacheticket', 'geo doctor'])
+        for (const line of ['geo status', 'geo booth ticket explain web', 'geo doctor'])
           await says(host, line, new RegExp(`HELD TWICE.*${REVOKE}`));
-        await says(
-          host,
-          'geo move apacheticket --dry-run',
-          /held twice.*ticket revoke apacheticket/,
-        );
+        await says(host, 'geo move web --dry-run', /held twice.*geo revoke web/);
         await says(host, 'booth list', /granted to multiple sites.*Revoke the ticket/);
         await says(host, 'geo metrics', /standing="held-twice"\} 1/);
-        await says(host, 'geo history apacheticket', /must stop: geo revoke apacheticket/);
+        await says(host, 'geo history web', /must stop: geo revoke web/);
       }
-      expect(hosts.logs(one)).toContain('must stop: geo revoke apacheticket');
+      expect(hosts.logs(one)).toContain('must stop: geo revoke web');
     },
   );
 
@@ -89,12 +85,10 @@ describeWith(needs, 'two sites without an arbitrator', () => {
     async () => {
       expect(repair[0]?.command).toBe(`sudo ${REVOKE}`);
       await type(repair.slice(0, 1));
-      for (const host of sites)
-        await says(host, 'geo status', /^apacheticket up at cluster2-node1/);
+      for (const host of sites) await says(host, 'geo status', /^web up at cluster2-node1/);
       await says(one, 'geo resource status', /Stopped/);
       await type(repair.slice(1));
-      for (const host of sites)
-        await says(host, 'geo status', /^apacheticket up at cluster1-node1/);
+      for (const host of sites) await says(host, 'geo status', /^web up at cluster1-node1/);
     },
   );
 });

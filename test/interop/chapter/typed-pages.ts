@@ -10,8 +10,11 @@ export interface TypedLine<Name extends string = HostName> {
 
 const root = join(import.meta.dirname, '..', '..', '..');
 
-const sectionOf = (page: string, title: string): string =>
-  readFileSync(join(root, page), 'utf8').split(`\n## ${title}\n`)[1]?.split('\n## ')[0] ?? '';
+function sectionOf(page: string, title: string): string {
+  const [, rest] = readFileSync(join(root, page), 'utf8').split(`\n## ${title}\n`);
+  if (rest === undefined) throw new Error(`${page} has no section "${title}"`);
+  return rest.split('\n## ')[0] ?? '';
+}
 
 /** The indented commands of a text. Output is in fenced blocks, and a backslash joins two lines. */
 const blockIn = (text: string): readonly string[] => {
@@ -38,6 +41,13 @@ export const ringByCommands = linesOf(
 
 export const runbook = (title: string) => linesOf(sectionOf('docs/runbooks.md', title), hostNames);
 
+export const retirement = linesOf(sectionOf('docs/runbooks.md', 'Retire a host'), [
+  ...hostNames,
+  'cluster3-node1' as const,
+]);
+
+export const openPorts = linesOf(sectionOf('docs/firewall.md', 'Open the ports'), hostNames);
+
 /** The booth.conf that the manual explains, without its comments. */
 export const shownConfiguration = (
   /^```ini\n([^]*?)^```$/m.exec(sectionOf('docs/setting-up.md', 'The configuration file'))?.[1] ??
@@ -50,16 +60,32 @@ export const installation = blockIn(sectionOf('docs/installing.md', 'npm')).join
 export const laterTicket = linesOf(sectionOf('docs/setting-up.md', 'Adding tickets'), hostNames);
 
 /** What is typed to set up two sites, when the holder is lost, and when it returns. */
-export const twoSites = sectionOf('docs/setting-up.md', 'Two sites without an arbitrator')
-  .split('\n### ')
-  .map((text) => linesOf(text, hostNames));
+export const twoSites = [
+  'Set up two sites',
+  'When the holder is lost',
+  'When the lost site returns',
+].map((title) => linesOf(sectionOf('docs/two-sites.md', title), hostNames));
 
-export const postgresPage = ['Set it up', 'Rehearse a failover'].flatMap((title) =>
-  linesOf(sectionOf('docs/postgresql.md', title), hostNames),
+export const postgresRing = linesOf(sectionOf('docs/postgresql.md', 'Create the ring'), hostNames);
+
+export const postgresPage = ['Create the ring', 'Set it up', 'Rehearse a failover'].flatMap(
+  (title) => linesOf(sectionOf('docs/postgresql.md', title), hostNames),
 );
 
-export const operationsSection = (title: string) =>
-  linesOf(sectionOf('docs/postgresql-operations.md', title), [...hostNames, 'client' as const]);
+export const patroniPage = linesOf(
+  sectionOf('docs/patroni.md', 'Take over the cluster'),
+  hostNames,
+);
+
+/** The sections of the pages on the daily work with PostgreSQL, by their titles. */
+export const operationsSections = new Map(
+  ['docs/postgresql-operations.md', 'docs/postgresql-backups.md'].flatMap((page) =>
+    [...readFileSync(join(root, page), 'utf8').matchAll(/^## (.*)/gm)].map(
+      ([, title = '']) =>
+        [title, linesOf(sectionOf(page, title), [...hostNames, 'client' as const])] as const,
+    ),
+  ),
+);
 
 export const hostsSection = (title: string) =>
   linesOf(sectionOf('docs/postgresql-hosts.md', title), hostNames);
@@ -67,8 +93,15 @@ export const hostsSection = (title: string) =>
 export const tlsSection = (title: string) =>
   linesOf(sectionOf('docs/postgresql-tls.md', title), hostNames);
 
-export const fastFailoverPage = ['Choose the failover time', 'Hold clients with PgBouncer'].map(
-  (title) => linesOf(sectionOf('docs/fast-failover.md', title), hostNames),
+export const securingOldDatabase = linesOf(
+  sectionOf('docs/upgrading.md', 'Secure a database of an earlier release'),
+  hostNames,
+);
+
+export const tuning = linesOf(sectionOf('docs/timing.md', 'Choose the failover time'), hostNames);
+
+export const pooling = ['On the host of a site', 'On any other host'].flatMap((title) =>
+  linesOf(sectionOf('docs/pgbouncer.md', title), hostNames),
 );
 
 export const lastSitePage = runbook('Only one site is left');

@@ -31,7 +31,7 @@ import {
 
 const SHORT = 'expire=15 renewal-freq=5 timeout=1 retries=3';
 const ALONE = lastSitePage
-  .map(({ command }) => command.replace(/^sudo /, '').replace('apacheticket', 'db'))
+  .map(({ command }) => command.replace(/^sudo /, '').replace(' web ', ' db '))
   .join('\n');
 
 async function serveAlone(hosts: DatabaseHosts): Promise<void> {

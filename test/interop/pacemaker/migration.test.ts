@@ -19,7 +19,7 @@ const SERVICE = `<primitive id="booth-booth-service" class="ocf" provider="pacem
   <operations><op id="booth-booth-service-monitor" name="monitor" interval="10s" timeout="20s"/></operations>
 </primitive>`;
 
-const page = 'docs/pacemaker.md';
+const page = 'docs/booth.md';
 const manual = readFileSync(join(import.meta.dirname, '..', '..', '..', page), 'utf8');
 
 /** The first indented block below a heading of the manual, as root types it. */

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { otherPostgres } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { operationsSection } from '../chapter/typed-pages.ts';
+import { operationsSections } from '../chapter/typed-pages.ts';
 import {
   addresses,
   installDebianClusters,
@@ -32,7 +32,7 @@ const needs = [
 ] as const;
 const STORY = { timeout: 400_000 };
 const [one, two] = sites;
-const page = readFileSync('docs/postgresql-operations.md', 'utf8');
+const backupsPage = readFileSync('docs/postgresql-backups.md', 'utf8');
 
 describeWith(needs, 'the page on running PostgreSQL', () => {
   let hosts: DatabaseHosts;
@@ -45,8 +45,9 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
   async function type(title: string, time = ''): Promise<string> {
     let said = '';
     typed.add(title);
-    expect(operationsSection(title)).not.toEqual([]);
-    for (const { host, command } of operationsSection(title))
+    const lines = operationsSections.get(title) ?? [];
+    expect(lines).not.toEqual([]);
+    for (const { host, command } of lines)
       said += await hosts.say(
         host,
         `cd /; ${command.replaceAll('sudo -u postgres', 'runuser -u postgres --').replaceAll('sudo ', '').replace('TIME', time)}`,
@@ -202,7 +203,7 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
       await hosts.say(
         site,
         'cat >/etc/pgbackrest/pgbackrest.conf',
-        /^```ini\n([^]*?)^```$/m.exec(page)?.[1],
+        /^```ini\n([^]*?)^```$/m.exec(backupsPage)?.[1],
       );
     await type(task.name);
     expect((await hosts.say(two, 'pgbackrest info')).match(/ backup: /g)).toHaveLength(1);
@@ -283,6 +284,6 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
   });
 
   test('no section is left out', () => {
-    expect([...typed]).toEqual(page.match(/(?<=^## ).*/gm));
+    expect(typed).toEqual(new Set(operationsSections.keys()));
   });
 });

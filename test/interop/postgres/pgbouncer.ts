@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { waitUntil } from '../../support/wait-until.ts';
 import { PATIENCE, sites, type DatabaseHosts, type Name } from './database-hosts.ts';
 
-export const POOLER_PAGE = 'docs/fast-failover.md';
+export const POOLER_PAGE = 'docs/pgbouncer.md';
 export const POOLER_PASSWORD = 'pässword of the pooler';
 export const INCLUDED = '/etc/pgbouncer/db.ini';
 export const PASSWORD_FILE = '/etc/booth/pgbouncer.password';

@@ -5,7 +5,7 @@ import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
-import { tlsSection } from '../chapter/typed-pages.ts';
+import { securingOldDatabase } from '../chapter/typed-pages.ts';
 import {
   addresses,
   installDebianClusters,
@@ -114,7 +114,7 @@ describeWith(needs, 'a database of 0.8.1', () => {
       await until('geo postgres secure db --dry-run', /would require TLS/);
       expect(await sender()).toBe(`${TRANSLATED}|f`);
 
-      const [{ host, command }] = tlsSection('Secure a database of an earlier release');
+      const [{ host, command }] = securingOldDatabase;
       expect(await hosts.say(host, command.replace('sudo ', ''))).toContain(TRANSLATED);
       expect(await sender()).toBe(`${TRANSLATED}|t`);
       expect(await hosts.say(two, 'geo postgres secure db')).not.toMatch(/require|warning/);

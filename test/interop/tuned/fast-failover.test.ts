@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
-import { clientsPage, fastFailoverPage } from '../chapter/typed-pages.ts';
+import { clientsPage, pooling, tuning } from '../chapter/typed-pages.ts';
 import {
   PATIENCE,
   addresses,
@@ -38,7 +38,6 @@ const needs = [
 ] as const;
 const STORY = { timeout: 300_000 };
 const [one, two] = sites;
-const [tuning = [], pooling = []] = fastFailoverPage;
 
 let hosts: DatabaseHosts;
 let primary: Site = one;

@@ -17,13 +17,12 @@ import { buildRelease } from '../../released/build-release.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { boot, type Container } from '../container.ts';
 import { freshHosts, systemOf, type FreshHosts, install, makePackage } from '../hosts.ts';
-import { apacheConfig } from '../../support/apache-config.ts';
 
 const RELEASED = '213be57';
 const [one, two, arbitrator] = ['cluster1-node1', 'cluster2-node1', 'arbitrator-node'] as const;
 const STORY_MS = 1_800_000;
 const patience = { timeoutMs: 240_000, everyMs: 500 };
-const LEADER = 'ticket: apacheticket, leader: 192.168.11.100';
+const LEADER = 'ticket: web, leader: 192.168.11.100';
 
 let folder: TemporaryDirectory;
 const place = (name: string): string => join(folder.path, name);
@@ -32,9 +31,9 @@ const packageOf = (name: string, words: readonly string[], env = {}): Promise<st
 
 /** The hosts of the README, without Node. */
 const plans = {
-  [one]: { address: '192.168.11.100', system: () => systemOf('bookworm') },
-  [two]: { address: '192.168.22.100', system: () => systemOf('trixie') },
-  [arbitrator]: { address: '192.168.99.100', system: () => systemOf('bookworm') },
+  [one]: { address: '192.168.11.100', system: () => systemOf('bookworm', 'nginx') },
+  [two]: { address: '192.168.22.100', system: () => systemOf('trixie', 'nginx') },
+  [arbitrator]: { address: '192.168.99.100', system: () => systemOf('bookworm', 'nginx') },
 };
 const names = [one, two, arbitrator];
 type Hosts = FreshHosts<HostName>;
@@ -63,9 +62,7 @@ function scene(name: string): { hosts: () => Hosts; story: () => Story } {
   };
   beforeAll(async () => {
     hosts = await freshHosts(plans, { folder: place(name), given: place('given') });
-    const apache = apacheConfig({ folder: '/run', port: 80, documents: '/usr/share' });
-    for (const host of names)
-      await hosts.host(host).say(`cat >/etc/apache2/apache2.conf <<'END'\n${apache}END`);
+    for (const host of names) await hosts.host(host).say('systemctl disable --now nginx');
   }, STORY_MS);
   afterAll(() => hosts?.dispose(), STORY_MS);
   const run = (host: HostName, line: string, input = '') => found().host(host).run(line, input);
@@ -80,10 +77,10 @@ async function keepHeld(
 ): Promise<void> {
   // It serves pages before it writes that file.
   const pid = await waitUntil('the pid of the web server', async () => {
-    const { code, stdout } = await hosts.host(one).run('cat /run/apache.pid');
+    const { code, stdout } = await hosts.host(one).run('cat /run/nginx.pid');
     return code === 0 && stdout;
   });
-  const page = 'wget -q -O /dev/null -T 2 -t 1 http://192.168.11.100/server-status';
+  const page = 'wget -q -O /dev/null -T 2 -t 1 http://192.168.11.100/';
   const look = `if ${page}; then echo >>/run/served; else date >>/run/lost; fi`;
   const watch = `touch /run/watch; while [ -e /run/watch ]; do ${look}; sleep 0.2; done`;
   await hosts.host(arbitrator).say(`rm -f /run/lost /run/served; (${watch}) >/dev/null 2>&1 &`);
@@ -111,7 +108,7 @@ async function keepHeld(
   await hosts
     .host(arbitrator)
     .say('rm /run/watch; test ! -e /run/lost && test $(wc -l </run/served) -gt 20');
-  expect(await hosts.host(one).say('cat /run/apache.pid')).toBe(pid);
+  expect(await hosts.host(one).say('cat /run/nginx.pid')).toBe(pid);
 }
 
 async function expectConfined(host: Container, unit = 'booth@booth'): Promise<void> {
@@ -170,9 +167,7 @@ describe('a ring that was installed from packages', () => {
           );
       await keepHeld(hosts(), [one], async () => {
         await apply('s/arbitrator-node/cloud/; $a settings: { check-listen: 19930 }');
-        await hosts()
-          .host(two)
-          .say('wget -qO- 192.168.11.100:19930/tickets/apacheticket/held-here');
+        await hosts().host(two).say('wget -qO- 192.168.11.100:19930/tickets/web/held-here');
         await hosts()
           .host(arbitrator)
           .say('systemctl restart booth@booth && geo status | grep "as cloud sees"');
@@ -282,8 +277,8 @@ describe('a ring that was installed from packages', () => {
     'removing the package from the holder hands the ticket over first',
     async () => {
       const said = await hosts().host(one).say('apt-get remove --yes geobooth');
-      expect(said).toContain('this site holds apacheticket');
-      expect(await hosts().host(one).say('pgrep apache2 boothd geobooth || echo none')).toBe(
+      expect(said).toContain('this site holds web');
+      expect(await hosts().host(one).say('pgrep nginx boothd geobooth || echo none')).toBe(
         'none\n',
       );
       await story().untilOnlyAt(2);
@@ -312,7 +307,7 @@ describe('a ring that was installed manually', () => {
 site = 192.168.11.100
 site = 192.168.22.100
 arbitrator = 192.168.99.100
-ticket = apacheticket
+ticket = web
   expire = 60
   timeout = 5
   retries = 3

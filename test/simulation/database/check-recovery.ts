@@ -50,7 +50,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
   const isAble = (site: DatabaseSite): boolean =>
     hasMajority(site) &&
     !CONDITIONS.some((one) => one !== 'broken' && one !== 'lacksWal' && suffers(world, site, one));
-  /** postgresql.md: a site that is behind does not take over. Only the data of the marker could prove that it lacks no commit. */
+  /** postgresql-failures.md: a site that is behind does not take over. Only the data of the marker could prove that it lacks no commit. */
   const isBarredByUnprovenMark = (site: DatabaseSite): boolean => {
     const [marker, { member, running }] = [book.markers.get(site.address), hostOf(ring, site.name)];
     const isMarked = running?.member.tickets.get(ticket)?.state.copies?.behind.includes(member.id);
@@ -63,7 +63,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
     return (
       plan.failoverSites?.includes(site.name) !== false &&
       !isInMaintenance(site) &&
-      // tickets.md: the ticket stays if an operator has stopped the service, or if a resource is unmanaged.
+      // failover-policy.md: the ticket stays if an operator has stopped the service, or if a resource is unmanaged.
       !(holder !== undefined && (isInMaintenance(holder) || suffers(world, holder, 'off'))) &&
       // concepts.md: failover is paused while a silent site may be unable to stop the service.
       !(

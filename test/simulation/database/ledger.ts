@@ -1,5 +1,5 @@
 /**
- * Checks that no primary lacks an acknowledged commit. It accepts only the three losses that docs/postgresql.md lists and that can
+ * Checks that no primary lacks an acknowledged commit. It accepts only the three losses that docs/postgresql-failures.md lists and that can
  * occur here, and counts them: a forced grant that has taken effect, and before the ring has had time to store the floor, a snapshot or a
  * lost journal while those that could reveal it do not answer.
  */
