@@ -72,7 +72,7 @@ describe('geo booth ticket term', () => {
 });
 
 test('the script of the manual accepts not one write of an earlier holder, however long that goes on', async () => {
-  const page = readFileSync(join(root, 'docs/tickets.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/replication.md'), 'utf8');
   const [, block] = /`\/srv\/orders\/append`:\n\n((?: {4}.*\n)+)/.exec(page) ?? [];
   assert(block !== undefined, 'the manual has the script');
   const script = at('append');
