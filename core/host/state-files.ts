@@ -53,7 +53,7 @@ export const stateFiles = {
   'known-members.json': file('text', 'the [names](configuration.md#names) of the members, and which tickets have resources at each site', 'a member that does not answer is shown by its address'),
   'ring-settings.json': file('text', 'whether [`move-on-failure`](failover-policy.md#when-the-holder-cannot-run-the-service) is on in the ring', 'the other members supply it'),
   'services.json': file('text', 'where the service of each ticket was last seen, and since when it is down', 'the history lacks the end of an outage that is in progress'),
-  'revoke-cost': file('text', 'how long the cluster needs to revoke a ticket', '[no limit](#how-many-tickets-a-site-can-hold) until it is measured again'),
+  'revoke-cost': file('text', 'how long the cluster needs to revoke a ticket', '[no limit](limits.md#how-many-tickets-a-site-can-hold) until it is measured again'),
   'member-addresses.json': file('text', 'the last addresses of members that have host names', 'the next start needs the name service'),
   'moves.json': file('text', 'moves in progress', 'a ticket that was being moved may have no holder: grant it'),
   'drills.json': file('text', 'planned drills, and drills in progress', 'a planned drill does not start, and one in progress does not move its ticket back'),

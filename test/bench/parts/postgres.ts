@@ -136,7 +136,7 @@ function rowsOf(
   const lost = `${sum(ours, (one) => one.lost)} of ${sum(ours, (one) => one.commits)} commits lost`;
   const note =
     theirs.length > 0
-      ? lost
+      ? `${lost}; Patroni lost ${sum(theirs, (one) => one.lost)}`
       : `${lost}, ${sum(ours, (one) => one.errors.length)} client errors, ${sum(ours, (one) => one.promotions)} promotions`;
   return [compareAt({ ...common, what }, 0.5), compareAt({ ...common, what: '  worst', note }, 1)];
 }
