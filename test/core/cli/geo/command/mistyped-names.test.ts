@@ -23,11 +23,11 @@ beforeAll(async () => {
   writeFileSync(at('cib.xml'), writeXml(cib));
   writeFileSync(
     at('booth.conf'),
-    'site = 127.0.245.1\nsite = 127.0.245.2\narbitrator = 127.0.245.3\nticket = orders\n',
+    'site = 127.0.200.1\nsite = 127.0.200.2\narbitrator = 127.0.200.3\nticket = orders\n',
   );
   writeFileSync(
     at('booth.local.conf'),
-    `self = 127.0.245.1\ncluster = embedded\nstate-dir = ${folder.path}\nhandler-dry-run = orders\n`,
+    `self = 127.0.200.1\ncluster = embedded\nstate-dir = ${folder.path}\nhandler-dry-run = orders\n`,
   );
 });
 afterAll(() => folder.remove());
