@@ -11,7 +11,10 @@ interface Version {
 
 /** One finding; none if all members use the same version. */
 export function configFindings(
-  reports: readonly { readonly address: string; readonly report: Pick<MemberReport, 'config'> }[],
+  reports: readonly {
+    readonly address: string;
+    readonly report: Pick<MemberReport, 'config' | 'role'>;
+  }[],
 ): readonly Finding[] {
   const versions = new Map<string, Version>();
   for (const { address, report } of reports) {
@@ -22,15 +25,20 @@ export function configFindings(
   if (versions.size < 2) return [];
   const all = [...versions.values()].toSorted((a, b) => revisionOf(b) - revisionOf(a));
   const [newest, ...older] = all;
-  const [address = ''] = newest?.addresses ?? [];
   if (newest === undefined || older.some((one) => revisionOf(one) === revisionOf(newest))) {
     return [finding('config-differs', null, withoutNewest(all))];
   }
   const others = older.flatMap((one) => one.addresses).join(' and ');
   const lines = older.length === 1 ? differences(newest, older[0]) : '';
   const undo = `geo booth pull ${older[0]?.addresses[0] ?? ''} --force && geo booth reload`;
-  const message = `${newest.addresses.join(' and ')} ${newest.addresses.length > 1 ? 'have' : 'has'} a newer booth.conf than ${others}${lines}; if the change was not intended, undo it there: ${undo}; otherwise the other members need it too`;
-  return [finding('config-differs', address, message, 'geo booth sync --activate')];
+  const sites = reports.filter(({ report }) => report.role === 'site').map((one) => one.address);
+  const [first = ''] = newest.addresses;
+  const sender = sites.find((site) => newest.addresses.includes(site)) ?? sites[0] ?? first;
+  const isThere = newest.addresses.includes(sender);
+  const message = `${newest.addresses.join(' and ')} ${newest.addresses.length > 1 ? 'have' : 'has'} a newer booth.conf than ${others}${lines}; if the change was not intended, undo it ${isThere ? 'there' : `on ${first}`}: ${undo}; otherwise the other members need it too`;
+  // An arbitrator that only votes cannot send its file, so a site fetches it.
+  const fetch = isThere ? '' : `geo booth pull ${first} --force && `;
+  return [finding('config-differs', sender, message, `${fetch}geo booth sync --activate`)];
 }
 
 /** Members of release 213be57 do not number their versions. */

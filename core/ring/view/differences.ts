@@ -40,6 +40,8 @@ function rateFindings(
   return [finding('clock-rate', address, message)];
 }
 
+const SYNC = 'geo booth sync --activate';
+
 /** Finds members whose release, key or booth.conf differs from the most common one. */
 export function differenceFindings(
   knowledge: RingKnowledge,
@@ -63,12 +65,19 @@ export function differenceFindings(
       const message = `${address} runs geobooth ${report.version}, other members run ${usualVersion}`;
       return finding('version-differs', address, message);
     });
-  const model = reports.find(({ report }) => report.keyFingerprint === usualKey)?.address ?? '';
+  const agreeing = reports.filter(({ report }) => report.keyFingerprint === usualKey);
+  const model =
+    (agreeing.find(({ report }) => report.role === 'site') ?? agreeing[0])?.address ?? '';
   // As with booth.conf, the one that differs may have the newest key: a reload would not tell.
   const keys = reports
     .filter(({ report }) => report.keyFingerprint !== usualKey)
-    .map(({ address }) => {
-      const message = `${address} uses a different key than other members, which works for at most 24 hours; if ${address} has the new key, run there: geo booth sync --activate; if not, run there: geo booth pull ${model} && geo booth reload`;
+    .map(({ address, report }) => {
+      // An arbitrator that only votes can neither send nor fetch a key.
+      const [spread, undo] =
+        report.role === 'site'
+          ? [`there: ${SYNC}`, `there: geo booth pull ${model} && geo booth reload`]
+          : [`on ${model}: geo booth pull ${address} && ${SYNC}`, `on ${model}: ${SYNC}`];
+      const message = `${address} uses a different key than other members, which works for at most 24 hours; if ${address} has the new key, run ${spread}; if not, run ${undo}`;
       return finding('key-differs', address, message);
     });
   return [...configFindings(reports), ...keys, ...versions, ...openRing(own)];

@@ -2,6 +2,8 @@
  * Decides whether this host has the wrong key or clock, or another one. From here both look alike: messages are refused.
  * Several members that agree with each other are taken to be right.
  */
+import { assert } from '../../base/assert.ts';
+import type { RingMember } from '../config/model.ts';
 import { finding, type Finding } from './explanation.ts';
 import {
   CLOCK_REFUSED,
@@ -48,41 +50,45 @@ export function otherKeyFindings(
   { ring: { server } }: RingKnowledge,
 ): readonly Finding[] {
   if (ownFault?.kind === 'key') return [];
-  const isMost = seen.some((one) => !one.isSelf && one.report !== null && !isRefused(one));
+  const agreeing = seen.filter((one) => one.isSelf || (one.report !== null && !isRefused(one)));
   return seen
     .filter((one) => isRefusedFor(one, KEY_REFUSED))
-    .map(({ address }) => {
-      const text = `the key of ${address} differs from that of ${server}`;
-      return isMost
-        ? finding(
-            'key-refused',
-            address,
-            `${text} and other members, so they refuse its messages; ${rejoinText(address, server)}`,
-            `geo booth pull ${server} && geo booth reload`,
-          )
-        : finding('key-refused', address, `${text}: compare the authfiles of both hosts`);
+    .map((odd) => {
+      const text = `the key of ${odd.address} differs from that of ${server}`;
+      return agreeing.length > 1
+        ? keyFinding(odd.member, agreeing, `${text} and other members, so they refuse its messages`)
+        : finding('key-refused', odd.address, `${text}: compare the authfiles of both hosts`);
     });
 }
 
 export function ownFaultFinding(
   fault: OwnFault,
-  { config: { authFile }, ring: { server } }: RingKnowledge,
+  { config: { authFile, members }, ring: { server } }: RingKnowledge,
 ): Finding {
   const text = ownFaultText(fault);
   if (fault.kind === 'clock') {
     const message = `${text}, so they refuse its messages: set it`;
     return finding('clock-skew', server, message, 'chronyc makestep');
   }
-  const [model] = fault.against;
-  const message = `${text}, so they refuse its messages: this host needs ${authFile ?? 'the key'} of one of them; ${rejoinText(server, model?.address ?? 'MEMBER')}; if ${server} was removed from the ring, run there: geo booth stop && geo booth disable`;
-  return finding(
-    'key-refused',
-    server,
-    message,
-    `geo booth pull ${model?.address ?? 'MEMBER'} && geo booth reload`,
-  );
+  const self = members.find(({ address }) => address.text === server);
+  assert(self !== undefined, 'a member is in its own configuration');
+  const message = `${text}, so they refuse its messages: this host needs ${authFile ?? 'the key'} of one of them`;
+  const removal = `; if ${server} was removed from the ring, run there: geo booth stop && geo booth disable`;
+  const found = keyFinding(self, fault.against, message);
+  return { ...found, message: `${found.message}${removal}` };
 }
 
-/** The others do not trust a host that was set up again, so it cannot pull their key. */
-const rejoinText = (odd: string, model: string): string =>
-  `if ${odd} was rebuilt, run there: geo booth stop && geo booth disable && geo booth destroy; then on ${model}: geo invite ${odd}; then run the geo join that it prints`;
+/**
+ * An arbitrator that only votes can neither fetch the key nor invite a host, so a site does that. The others do not trust a
+ * host that was set up again, so that has to join again.
+ */
+function keyFinding(odd: RingMember, agreeing: readonly SeenMember[], text: string): Finding {
+  const address = odd.address.text;
+  const model =
+    (agreeing.find(({ member }) => member.role === 'site') ?? agreeing[0])?.address ?? 'MEMBER';
+  const isSite = odd.role === 'site';
+  const send = isSite ? '' : `; to send it the key, run on ${model}: geo booth sync --activate`;
+  const rejoin = `if ${address} was rebuilt, run there: geo booth stop && geo booth disable && geo booth destroy; then on ${model}: geo invite ${isSite ? '' : '--vote-only '}${address}; then run the geo join that it prints`;
+  const next = isSite ? `geo booth pull ${model} && geo booth reload` : null;
+  return finding('key-refused', address, `${text}${send}; ${rejoin}`, next);
+}

@@ -1,4 +1,5 @@
 /** The advice for members that do not answer, or whose booth.conf, key or clock differs. */
+import { CUT, HEAL } from '../evidence/ring.ts';
 import { declareTable, type Situation } from './advice-table.ts';
 import {
   arbitrator,
@@ -23,7 +24,7 @@ async function rebuild({ say }: Situation): Promise<void> {
   );
 }
 
-declareTable(['faketime'], 'the advice for members', serviceLab(), {
+declareTable(['faketime', 'nft'], 'the advice for members', serviceLab(), {
   'the daemon of another member is stopped': ({ say, standby }) => ({
     problem: 'member-silent',
     runs: 'geo booth start',
@@ -71,14 +72,17 @@ declareTable(['faketime'], 'the advice for members', serviceLab(), {
     runs: 'geo booth pull',
     provoke: () => say(standby, `${edit()} && geo booth reload`),
   }),
-  'booth.conf was changed at two members': ({ say, sites, holder }) => ({
+  'booth.conf was changed at two members': ({ say, standby }) => ({
     problem: 'config-differs',
     runs: 'geo booth sync',
     says: /different versions/,
-    described: holder,
+    described: standby,
     provoke: async () => {
-      for (const site of sites) await say(site, edit());
-      await Promise.all(sites.map((site) => say(site, 'geo booth reload')));
+      await say(standby, CUT);
+      await Promise.all(
+        [standby, arbitrator].map((host) => say(host, `${edit()} && geo booth reload`)),
+      );
+      await say(standby, HEAL);
     },
   }),
   'one member has a new key': ({ say, standby }) => ({

@@ -61,14 +61,19 @@ declareTable([], 'the advice for a ring with a file', fileLab, {
   }),
   'the key of the arbitrator is refused': ({ say, holder }) => ({
     problem: 'key-refused',
-    runs: 'geo booth pull',
+    runs: 'geo booth sync',
     at: holder,
     provoke: () => say(cloud, `geo booth stop && ${NEW_KEY} && geo booth start`),
   }),
   'booth.conf was changed at the arbitrator': ({ say }) => ({
     problem: 'config-differs',
-    runs: 'geo booth sync',
+    runs: `geo booth pull ${addresses[cloud]}`,
     provoke: () => say(cloud, `echo '# edit' >>${CONF} && geo booth reload`),
+  }),
+  'the arbitrator has a new key': ({ say }) => ({
+    problem: 'key-differs',
+    runs: 'geo booth pull',
+    provoke: () => say(cloud, `${NEW_KEY} && geo booth reload`),
   }),
   'a new site has only joined': ({ hosts, say }) => ({
     problem: 'not-a-member',

@@ -10,7 +10,7 @@ const findingsOf = (...configs: readonly Omit<MemberReport['config'], 'file'>[])
   configFindings(
     configs.map((config, index) => ({
       address: `192.0.2.${String(index + 1)}`,
-      report: { config: { ...config, file: config.running } },
+      report: { role: 'site', config: { ...config, file: config.running } },
     })),
   );
 
