@@ -78,7 +78,7 @@ export function udpPaths(options: UdpPathsOptions): UdpPaths {
   );
   return {
     stateOf,
-    check: (peer) => (clock.now() >= pathTo(peer).nextAt ? ping(peer) : undefined),
+    check: (peer) => (pathTo(peer).nextAt <= clock.now() ? ping(peer) : undefined),
     checkNow: (peer) => (pathTo(peer).unanswered === 0 ? ping(peer) : undefined),
   };
 }

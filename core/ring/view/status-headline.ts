@@ -104,7 +104,7 @@ function atSilentHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
         ? obstacle.cause === 'no-site'
           ? withoutSuccessor(facts, 'no other site is ready to take it')
           : obstacle.message
-        : `${sites.join(' or ')} takes it when the lease ends${end}${overrunText(ticket.overrunMs)}`;
+        : `${sites.join(' or ')} takes it over${end}${overrunText(ticket.overrunMs)}`;
   const silence = hasNoDaemon(holder) ? ', but no daemon answers there' : ' and does not answer';
   return unknown(`${holder.address} held it${silence}; ${successor}`, '');
 }

@@ -222,13 +222,13 @@ const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[]
   [
     'the holder does not answer',
     { ticket: { ...elsewhere, leaseLeftMs: 8000 }, members: { 2: silent } },
-    `unknown: ${two} held it and does not answer; ${one} takes it when the lease ends in 8.0 s`,
+    `unknown: ${two} held it and does not answer; ${one} takes it over in 8.0 s`,
     null,
   ],
   [
     'the daemon of the holder is dead',
     { ticket: { ...elsewhere, leaseLeftMs: 8000 }, members: { 2: dead } },
-    `unknown: ${two} held it, but no daemon answers there; ${one} takes it when the lease ends in 8.0 s`,
+    `unknown: ${two} held it, but no daemon answers there; ${one} takes it over in 8.0 s`,
     `on ${two}: geo booth start`,
   ],
   [
@@ -436,7 +436,7 @@ test.each<readonly [string, KnowledgePlan, string]>([
   [
     'a silent holder needs long to stop',
     { ticket: { ...elsewhere, overrunMs: 50_000 }, members: { 2: silent } },
-    `unknown: ${two} held it and does not answer; ${one} takes it when the lease ends in 20 s, and starts the service up to 50 s later`,
+    `unknown: ${two} held it and does not answer; ${one} takes it over in 20 s, and starts the service up to 50 s later`,
   ],
   [
     'the new holder waits for a silent site',
