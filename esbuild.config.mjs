@@ -184,20 +184,23 @@ for (const file of partsOf.keys()) {
   await finishMap(file);
 }
 const pageBuild = await build({
-  entryPoints: { page: 'core/page/app.tsx' },
+  entryPoints: ['app.tsx', 'page.css'].map((file) => ({ in: `core/page/${file}`, out: 'page' })),
   outdir: join(outDir, 'page'),
   bundle: true,
   format: 'esm',
   target: 'es2022',
-  jsx: 'automatic',
-  jsxImportSource: 'preact',
+  tsconfigRaw: {
+    compilerOptions: { jsx: 'react', jsxFactory: 'h', jsxFragmentFactory: 'Fragment' },
+  },
+  inject: ['core/page/jsx-factory.ts'],
+  charset: 'utf8',
   minify: true,
   legalComments: 'none',
   logLevel: 'warning',
   metafile: true,
 });
 noteModules(pageBuild);
-for (const file of ['page.html', 'page.css', 'icon.svg'])
+for (const file of ['page.html', 'icon.svg'])
   await copyFile(join('core/page', file), join(outDir, 'page', file));
 const writer = join(outDir, 'manual-writer.js');
 await build({

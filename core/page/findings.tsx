@@ -14,7 +14,8 @@ interface FindingsProps {
 /** What several members say alike stands once. Notices are left to `geo status`. */
 export function Findings({ findings, ticket }: FindingsProps) {
   const urgent = findings.filter((one) => urgency(one) > 0);
-  const groups = groupBy(urgent, ({ message, next }) => `${message} ${next ?? ''}`);
+  const worstFirst = urgent.toSorted((a, b) => urgency(b) - urgency(a));
+  const groups = groupBy(worstFirst, ({ message, next }) => `${message} ${next ?? ''}`);
   if (groups.size === 0) return null;
   const start = ticket === undefined ? 0 : `${ticket}: `.length;
   return (

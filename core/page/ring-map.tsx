@@ -1,6 +1,5 @@
 /** The members of the ring and their links, drawn small, with a list that says the same in words. */
 import type { RingMap } from '../ring/view/explanation.ts';
-import { isWitnessAddress } from '../ring/config/witness-address.ts';
 import { withNames, type MemberNames } from '../ring/view/member-names.ts';
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
@@ -65,15 +64,16 @@ export function RingMapView({ map, held }: MapProps) {
     <div class="map">
       <Drawing map={map} />
       <ul>
-        {map.members.map(({ address, role, state, isServer }) => (
+        {map.members.map(({ address, role, state, isServer, isWitness }) => (
           <li key={address} class={state}>
             <Place address={address} />
             <span>
-              {isWitnessAddress(address) ? 'object store' : role}
+              {isWitness === true ? 'object store' : role}
               {named(address) !== address && ` ${address}`}
               {isServer && ', this page'}
-              {held(address) > 0 && `, holds ${String(held(address))}`}
-              {state !== 'votes' && <strong>, {stateTexts[state]}</strong>}
+              {held(address) > 0 &&
+                `, holds ${String(held(address))} ticket${held(address) > 1 ? 's' : ''}`}
+              {state !== 'votes' && <strong> {stateTexts[state]}</strong>}
             </span>
           </li>
         ))}

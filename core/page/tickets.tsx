@@ -135,12 +135,14 @@ function Outlook({ ticket: { holder, failover, level } }: { readonly ticket: Tic
 function Past({ since, nowMs }: { readonly since: Origin | null; readonly nowMs: number }) {
   const named = useNamed();
   if (since === null) return null;
-  const { epochMs, event = '', by, message, lastDrill } = since;
+  const { epochMs, event = '', by = 'ring', lastDrill } = since;
+  const time = timeText(epochMs, nowMs);
   return (
     <>
       <p class="since">
-        {timeText(epochMs, nowMs)}:{' '}
-        {by === undefined ? message : `${happened[event] ?? event}${named(askedText(askerOf(by)))}`}
+        {event === 'grant'
+          ? `held since ${time}`
+          : `${time}: ${happened[event] ?? event}${named(askedText(askerOf(by)))}`}
       </p>
       {lastDrill !== undefined && (
         <p class={lastDrill.isDone ? 'since' : 'since warning'}>
@@ -152,7 +154,6 @@ function Past({ since, nowMs }: { readonly since: Origin | null; readonly nowMs:
 }
 
 const happened: Readonly<Record<string, string>> = {
-  grant: 'granted',
   revoke: 'revoked',
   release: 'given up',
   loss: 'lost',

@@ -1,7 +1,6 @@
 /** Folds the records of a history into one entry for each event. `geo history` and the web page both show these entries. */
 import { byTime, entryOf, type Entry } from './entry.ts';
 import { isAboutMembers, type HistoryChoice, type HistoryRecord } from './record.ts';
-import { recordText } from './record-text.ts';
 import { isDuring, recordedRuns, runEntry, type Run } from './runs.ts';
 import { ticketEntries } from './ticket-entries.ts';
 
@@ -42,5 +41,6 @@ function isShown({ event, access, timeEpochMs }: HistoryRecord, runs: readonly R
 
 function ringEntry(record: HistoryRecord): Entry {
   const isTrouble = record.outcome === 'failed' || record.event.endsWith('-lost');
-  return entryOf([record], { text: recordText(record), detail: '', isTrouble });
+  const lead = isAboutMembers(record) ? '' : `${record.event} in this history: `;
+  return entryOf([record], { text: `${lead}${record.why}`, detail: '', isTrouble });
 }

@@ -148,6 +148,7 @@ export const RingMap = Type.Object({
         description: 'barred: it answers, but its vote does not count',
       }),
       isServer: Type.Boolean({ description: 'the member that answers' }),
+      isWitness: Type.Optional(Type.Boolean({ description: 'true: it is an object store' })),
     }),
     { description: 'in the order of booth.conf' },
   ),

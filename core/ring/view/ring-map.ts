@@ -1,4 +1,5 @@
 /** Draws the ring as a map: its members, and which of them can talk to each other. */
+import { isWitness } from '../config/witness-address.ts';
 import { linkState } from '../readiness/links.ts';
 import type { RingMap } from './explanation.ts';
 import type { RingState } from './ring-findings.ts';
@@ -16,6 +17,7 @@ export function ringMap({ seen, present }: RingState): RingMap {
       role: one.member.role,
       state: present.includes(one) ? 'votes' : one.isThere ? 'barred' : 'silent',
       isServer: one.isSelf,
+      ...(isWitness(one.member) ? { isWitness: true } : {}),
     })),
     links,
   };
