@@ -3,7 +3,9 @@ import { type ClientRequest, request } from 'node:http';
 import { type Problem, err, ok, type Result } from '../base/problem.ts';
 import { errnoCode } from '../host/errno.ts';
 import { unlessStopped } from './stopped-daemon.ts';
-import { secondsText } from '../base/span.ts';
+import { spanText } from '../base/span.ts';
+import { startHangTimer } from '../host/hang-timer.ts';
+import { listenersAt } from '../host/socket-holder.ts';
 
 export interface Exchange {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -32,7 +34,7 @@ export async function askLocal(
   const { method, path, body, timeoutMs } = question;
   const headers = { ...question.headers, 'content-length': Buffer.byteLength(body ?? '') };
   const sent = request({ socketPath, method, path, headers, agent: false }).end(body ?? '');
-  const answer = answerTo(sent, timeoutMs, bytesMax).then(
+  const answer = answerTo(sent, { socketPath, timeoutMs }, bytesMax).then(
     (answered): Result<Answered, LocalFailure> => ok(answered),
     (thrown: unknown): Result<Answered, LocalFailure> => err({ kind: 'failed', thrown }),
   );
@@ -48,14 +50,23 @@ export async function askLocal(
   }
 }
 
-const answerTo = (sent: ClientRequest, timeoutMs: number, bytesMax: number): Promise<Answered> =>
+const answerTo = (
+  sent: ClientRequest,
+  { socketPath, timeoutMs }: { readonly socketPath: string; readonly timeoutMs: number },
+  bytesMax: number,
+): Promise<Answered> =>
   new Promise((resolve, reject) => {
-    const late = Object.assign(new Error(`timeout after ${secondsText(timeoutMs)}`), {
-      name: 'TimeoutError',
-    });
-    const timer = setTimeout(() => reject(late), timeoutMs);
+    let server: readonly number[] | undefined;
+    const timer = startHangTimer(
+      timeoutMs,
+      () => (server ??= listenersAt(socketPath)),
+      (waitedMs) => {
+        const late = new Error(`timeout after ${spanText(waitedMs)}`);
+        reject(Object.assign(late, { name: 'TimeoutError' }));
+      },
+    );
     const cutOff = (): void => reject(new Error('it closed the connection before it had answered'));
-    sent.on('close', () => clearTimeout(timer));
+    sent.on('close', () => timer.cancel());
     sent.on('error', (thrown) => (errnoCode(thrown) === 'ECONNRESET' ? cutOff() : reject(thrown)));
     sent.on('response', (response) => {
       const parts: Buffer[] = [];

@@ -75,6 +75,8 @@ export interface RunningMember {
   receiveRequest(connection: number, bytes: Uint8Array, address?: string): void;
   /** Sets the tickets for which this site lets other sites stand for election first. */
   readonly yieldTickets: (tickets: ReadonlySet<string>) => void;
+  /** Sets the held tickets for which another site is ready. */
+  readonly noteSuccessors: (tickets: readonly string[]) => void;
   /** Reasons why this configuration cannot be put in force now; empty: it can. */
   obstaclesTo(next: NewConfiguration): readonly Problem[];
   /**
@@ -157,6 +159,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
       react(loop, (moment) => onClientRequest(member, moment, { connection, address }, bytes));
     },
     yieldTickets: (tickets) => react(loop, (moment) => noteYielded(member, moment, tickets)),
+    noteSuccessors: (tickets) => ports.cluster?.noteSuccessors?.(tickets),
     obstaclesTo: (next) => reloadObstacles(member, ports.clock.now(), next),
     reload: (next, done) => {
       const { cluster } = ports;

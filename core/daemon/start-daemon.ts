@@ -157,12 +157,17 @@ const eventParts = ({
 const partsOf = ({
   member,
   yieldTickets,
+  noteSuccessors,
   changes,
   probes,
-}: RunningMember): Pick<RunningMember, 'member' | 'yieldTickets' | 'changes' | 'probes'> => ({
+}: RunningMember): Pick<
+  RunningMember,
+  'member' | 'yieldTickets' | 'noteSuccessors' | 'changes' | 'probes'
+> => ({
   probes,
   member,
   yieldTickets,
+  noteSuccessors,
   changes,
 });
 

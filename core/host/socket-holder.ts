@@ -37,6 +37,12 @@ export function findDaemonAt(path: string): number | null {
   return pid !== null && isDaemon(pid) ? pid : null;
 }
 
+/** The process that listens at this unix socket; empty: unknown. */
+export function listenersAt(path: string): readonly number[] {
+  const holder = findHolder(unixInodes(path));
+  return holder === null ? [] : [holder.pid];
+}
+
 const unixInodes = (path: string): string[] =>
   read('/proc/net/unix')
     .split('\n')

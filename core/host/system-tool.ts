@@ -2,7 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { runBounded } from './bounded-program.ts';
 import { errnoCode, errnoText } from './errno.ts';
-import { secondsText } from '../base/span.ts';
+import { secondsText, spanText } from '../base/span.ts';
+import { familyOf, startHangTimer } from './hang-timer.ts';
 
 const OUTPUT_BYTES_MAX = 64 << 20;
 
@@ -52,23 +53,36 @@ function saidIn({ stdout, stderr }: { readonly stdout: string; readonly stderr: 
 
 const GRACE_MS = 1000;
 
+export interface ToolWait {
+  /** How long the program may make no progress (`hang-timer.ts`). */
+  readonly timeoutMs: number;
+  /** Other processes that the program waits for. Their progress counts too. */
+  readonly awaited?: readonly number[];
+  /** Default: the root folder. */
+  readonly cwd?: string;
+}
+
 /** Like `askTool`, but this process still handles signals meanwhile; keeps the last 4 KiB of output. */
 export function awaitTool(
   program: string,
   args: readonly string[],
-  { timeoutMs }: { readonly timeoutMs: number },
+  { timeoutMs, awaited = [], cwd = '/' }: ToolWait,
 ): Promise<ToolAnswer> {
-  const run = { file: program, args, environment: environment(), timeoutMs };
+  const run = { file: program, args, cwd, environment: environment(), timeoutMs: Infinity };
   return new Promise((resolve) => {
-    runBounded({ ...run, graceMs: GRACE_MS }, (end) => {
+    const running = runBounded({ ...run, graceMs: GRACE_MS }, (end) => {
+      timer.cancel();
       if (end.kind === 'not-started') {
         const isInstalled = end.errno !== 'ENOENT';
         resolve({ code: null, isInstalled, stdout: '', said: `cannot be started: ${end.errno}` });
         return;
       }
-      const isLate = end.cause === 'timeout';
-      const said = isLate ? timeoutText(timeoutMs) : saidIn(end);
+      const isLate = end.cause !== null;
+      const said = isLate ? `killed after ${spanText(end.execMs)}` : saidIn(end);
       resolve({ code: isLate ? null : end.code, isInstalled: true, stdout: end.stdout, said });
     });
+    const processes = (): readonly number[] =>
+      running.pid === null ? [] : [...familyOf(running.pid), ...awaited];
+    const timer = startHangTimer(timeoutMs, processes, () => running.cancel());
   });
 }

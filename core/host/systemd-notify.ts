@@ -9,6 +9,7 @@
  */
 import { spawn } from 'node:child_process';
 import type { Log } from '../ring/member/ports.ts';
+import { familyOf, longestWaitMs, startHangTimer } from './hang-timer.ts';
 
 export interface Service {
   /** Call it when the sockets are open and the tickets are loaded. */
@@ -21,7 +22,7 @@ export interface Service {
   readonly extend: (spanMs: number) => void;
   /** Sends watchdog messages from now on, while `isHealthy` returns true. */
   readonly startWatchdog: (isHealthy: () => boolean) => void;
-  /** Resolves when all messages are sent; each takes at most 2 s. */
+  /** Resolves when all messages are sent; one that hangs is ended after 2 s. */
   readonly flush: () => Promise<void>;
 }
 
@@ -44,6 +45,11 @@ export interface ServiceMessages {
 }
 
 const MESSAGE_MS = 2000;
+/** The limit without progress, and the length of each extension. Together they are systemd's default of 90 s. */
+const START_MS = 45_000;
+const EXTEND_EVERY_MS = 10_000;
+/** The most time that a start asks for. */
+export const LONGEST_START_MS = longestWaitMs(START_MS) + START_MS;
 const MAX_STATUS_CHARS = 200;
 
 /** Removes systemd's variables from the environment, and uses them for later messages. */
@@ -58,7 +64,7 @@ export function systemdService(options: ServiceOptions): Service {
       clearInterval(timer);
       void send.message(['STOPPING=1']);
     },
-    extend: (spanMs) => void send.message([`EXTEND_TIMEOUT_USEC=${String(spanMs * 1000)}`]),
+    extend: (spanMs) => void send.message([extension(spanMs)]),
     startWatchdog: (isHealthy) => {
       if (told.watchdogMs === null) return;
       clearInterval(timer);
@@ -117,12 +123,10 @@ function messenger(
         resolve();
         return;
       }
-      const child = spawn(program, words, {
-        env: variables ?? {},
-        stdio: 'ignore',
-        timeout: MESSAGE_MS,
-        killSignal: 'SIGKILL',
-      });
+      const child = spawn(program, words, { env: variables ?? {}, stdio: 'ignore' });
+      const sender = (): readonly number[] => (child.pid === undefined ? [] : [child.pid]);
+      const timer = startHangTimer(MESSAGE_MS, sender, () => child.kill('SIGKILL'));
+      child.once('close', () => timer.cancel());
       child.once('error', (thrown) => {
         isBroken = true;
         log.write({
@@ -135,8 +139,26 @@ function messenger(
       });
       child.once('exit', () => resolve());
     });
+  const send = (words: readonly string[]): Promise<void> => (last = last.then(() => run(words)));
+  const endStart = variables === null ? null : extendStart(send);
   return {
-    message: (words) => (last = last.then(() => run(words))),
+    message: (words) => {
+      if (words.includes('READY=1')) endStart?.();
+      return send(words);
+    },
     flush: () => last,
   };
 }
+
+/** Asks systemd for more time until the start hangs. Returns the function that ends the requests. */
+function extendStart(send: ServiceMessages['message']): () => void {
+  const requests = setInterval(() => void send([extension(START_MS)]), EXTEND_EVERY_MS).unref();
+  const end = (): void => {
+    clearInterval(requests);
+    timer.cancel();
+  };
+  const timer = startHangTimer(START_MS, () => familyOf(process.pid), end);
+  return end;
+}
+
+const extension = (spanMs: number): string => `EXTEND_TIMEOUT_USEC=${String(spanMs * 1000)}`;

@@ -43,6 +43,8 @@ export type EmbeddedInput =
   | { readonly kind: 'guard-there'; readonly owed: readonly string[] }
   /** The guard has ended, hangs, or cannot use its watchdog. */
   | { readonly kind: 'guard-gone' }
+  /** Another site is ready for each of these tickets, and for no other that this site holds. */
+  | { readonly kind: 'successors'; readonly tickets: readonly string[] }
   /** The guard has confirmed all words up to this number. */
   | { readonly kind: 'guard-heard'; readonly word: number }
   /** The guard has run the stop actions of a ticket. */

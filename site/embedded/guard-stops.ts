@@ -76,8 +76,18 @@ function aheadOf(state: EmbeddedState, list: readonly Dependent[]): number {
   const restMs = rest.reduce((sumMs, member) => sumMs + allMs(member), 0);
   if (first === undefined) return 0;
   if (isUnmanaged(state, first)) return allMs(first) + restMs;
+  if (isBeingProbed(state, first)) return restMs + Math.max(0, allMs(first) - PROBE_GRACE_MS);
   return isBeingDemoted(state, first) ? timeoutMs(first, 'stop') + restMs : restMs;
 }
+
+/** A probe has the timeout of a monitor, which no other site waits for. The guard ends a probe that delays a stop for longer. */
+const PROBE_GRACE_MS = 1000;
+
+const isBeingProbed = ({ underWay }: EmbeddedState, { primitive }: Dependent): boolean =>
+  [...underWay.values()].some(
+    ({ resource, operation, intervalMs }) =>
+      resource === primitive.id && operation === 'monitor' && intervalMs === 0,
+  );
 
 const isPromotable = ({ clone }: Dependent): boolean => clone?.clone.isPromotable === true;
 

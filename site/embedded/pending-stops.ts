@@ -22,10 +22,14 @@ interface Wanted {
   readonly limitAt: Instant | null;
 }
 
+/** A guard that is slow or cannot use its watchdog counts as missing, but would still act on an old deadline. */
+const hasHadGuard = ({ guard }: EmbeddedState): boolean =>
+  guard.isWanted && (guard.isThere || guard.giveUpAt !== null);
+
 /** Sends all changes to the guard in one message. */
 export function updatePendingStops(turn: Turn): void {
   const { state } = turn;
-  if (!state.guard.isWanted || !state.guard.isThere) return;
+  if (!hasHadGuard(state)) return;
   const words: GuardWord[] = [];
   const pendingStops = new Map(state.guard.pendingStops);
   let word = state.guard.lastWord;
@@ -72,6 +76,7 @@ export function noteGuardConnected(turn: Turn, owed: readonly string[]): void {
       ...state.guard,
       isThere: true,
       giveUpAt: null,
+      kept: [],
       heardWord: state.guard.lastWord,
       pendingStops,
     },
@@ -89,7 +94,7 @@ export function noteGuardLost(turn: Turn): void {
 
 /** When the guard must next hear about a ticket whose resources are being stopped. */
 export const nextGuardSignAt = (state: EmbeddedState): Instant | null =>
-  !state.guard.isThere
+  !hasHadGuard(state)
     ? null
     : earliest(
         [...state.guard.pendingStops.values()].map(({ actAt, isDraining, limitAt }) =>

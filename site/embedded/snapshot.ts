@@ -60,7 +60,7 @@ const unguarded = ({ guard }: EmbeddedState): readonly Obstacle[] =>
     ? [
         {
           code: 'no-guard',
-          message: 'the site accepts no ticket: its guard does not work; see the log of its daemon',
+          message: `the site accepts no ticket${guard.kept.length === 0 ? '' : ', and keeps a service only until another site is ready'}: its guard does not work; see the log of its daemon`,
         },
       ]
     : [];

@@ -32,7 +32,7 @@ import {
 import type { EmbeddedEffect, EmbeddedInput, Moment } from './contract.ts';
 import { askForWrite, noteWritten } from './disk.ts';
 import { nextLeaseExpiryAt, updateUnreliableGrants } from './unreliable-grants.ts';
-import { giveUpUnguarded, nextGiveUpAt } from './unguarded.ts';
+import { handleMissingGuard, nextGiveUpAt } from './unguarded.ts';
 import { updateDrains } from './drain.ts';
 import {
   noteGuardLost,
@@ -129,6 +129,8 @@ export function startEmbedded(start: EmbeddedStart, moment: Moment): StepResult 
         isWanted: start.isGuarded,
         isThere: false,
         giveUpAt: null,
+        withSuccessor: [],
+        kept: [],
         lastWord: 0,
         heardWord: 0,
         pendingStops: new Map(),
@@ -210,6 +212,9 @@ function take(turn: Turn, input: EmbeddedInput): void {
     case 'guard-heard':
       turn.state = { ...turn.state, guard: { ...turn.state.guard, heardWord: input.word } };
       return;
+    case 'successors':
+      turn.state = { ...state, guard: { ...state.guard, withSuccessor: input.tickets } };
+      return;
     case 'guard-acted':
       return noteGuardActed(turn, input.ticket, input.detail);
     case 'guard-fence-failed':
@@ -257,9 +262,9 @@ function settle(turn: Turn): StepResult {
   // The new plan may have cleared failures.
   updateRetries(turn);
   updateStartUp(turn);
+  handleMissingGuard(turn);
   tellStops(turn);
   updatePendingStops(turn);
-  giveUpUnguarded(turn);
   interruptForLoss(turn);
   killAtDeadline(turn);
   advance(turn);

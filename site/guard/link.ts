@@ -19,6 +19,7 @@ import { startHeartbeat, type GuardHeartbeat } from './heartbeat.ts';
 import { readJsonLines, writeJsonLine } from '../../core/host/json-lines.ts';
 import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import { loadText } from '../../core/host/owned-files.ts';
+import { type HangTimer, startHangTimer } from '../../core/host/hang-timer.ts';
 
 export interface GuardLinkOptions {
   readonly stateDir: string;
@@ -35,7 +36,7 @@ export interface GuardLinkOptions {
   readonly onHeard: (word: number) => void;
   readonly onActed: (report: GuardReport) => void;
   readonly onFenceFailed: (report: GuardReport) => void;
-  /** Time for a guard to start and to send its greeting; default 10 s. */
+  /** How long a starting guard may make no progress; default 10 s. */
   readonly patienceMs?: number;
 }
 
@@ -47,9 +48,9 @@ export interface GuardLink {
 
 const PATIENCE_MS = 10_000;
 const RETRY_MS = 20;
-/** A guard sends its greeting at once; after this time it counts as hanging. */
+/** A guard sends its greeting at once; after this time without progress it counts as hanging. */
 const GREETING_MS = 2000;
-/** An overloaded host may need long to start a guard; after this time the guard counts as hanging. */
+/** A guard that makes no progress may wait for a slow disk, so it is not replaced before this time. */
 const STARTING_MAX_MS = 60_000;
 /** Pause before the next start, so that a guard that dies at once does not keep the host busy. */
 const PAUSE_MS = 500;
@@ -63,6 +64,8 @@ interface Link extends GuardLinkOptions {
    * which would then stop resources at a deadline that no daemon can change any more.
    */
   starting: StartedGuard | null;
+  /** The connected guard cannot use its watchdog. */
+  isUnfit: boolean;
   isClosed: boolean;
   /** Writes for `geo status` run one after the other, so that the newest trouble wins. */
   kept: Promise<void>;
@@ -76,6 +79,7 @@ export async function linkGuard(options: GuardLinkOptions): Promise<Result<Guard
     ...options,
     socket: null,
     starting: null,
+    isUnfit: false,
     isClosed: false,
     kept: Promise.resolve(),
   };
@@ -104,17 +108,28 @@ export async function takeGuardReports(stateDir: string): Promise<readonly Guard
   }
 }
 
-async function attach(
-  link: Link,
-  deadlineMs = performance.now() + (link.patienceMs ?? PATIENCE_MS),
-): Promise<Problem | null> {
+async function attach(link: Link): Promise<Problem | null> {
   forgetStarted(link);
+  const timer = startHangTimer(link.patienceMs ?? PATIENCE_MS, () => link.starting?.pids ?? []);
+  try {
+    return await connectGuard(link, timer);
+  } finally {
+    timer.cancel();
+  }
+}
+
+async function connectGuard(link: Link, timer: HangTimer): Promise<Problem | null> {
   let last = 'it closes each connection at once';
-  while (performance.now() < deadlineMs && !link.isClosed && link.starting?.hasEnded !== true) {
+  while (!timer.hasExpired && !link.isClosed && link.starting?.hasEnded !== true) {
     const dialled = await dial(guardSocketPath(link.stateDir));
-    if (typeof dialled !== 'string') return greet(link, dialled, deadlineMs);
-    last = dialled;
-    link.starting ??= start(link);
+    if (typeof dialled === 'string') {
+      last = dialled;
+      link.starting ??= start(link);
+    } else {
+      const outcome = await greet(link, dialled);
+      if (outcome !== 'again') return outcome;
+      forgetStarted(link);
+    }
     await sleep(RETRY_MS);
   }
   return noAnswer(link, last);
@@ -148,26 +163,22 @@ const dial = (path: string): Promise<Socket | string> =>
   });
 
 /** Waits for the greeting of the guard, and passes its later messages on. */
-function greet(link: Link, socket: Socket, deadlineMs: number): Promise<Problem | null> {
+function greet(link: Link, socket: Socket): Promise<Problem | 'again' | null> {
   return new Promise((resolve) => {
     let phase: 'waiting' | 'there' | 'given-up' = 'waiting';
-    const again = (): void => resolve(sleep(RETRY_MS).then(() => attach(link, deadlineMs)));
     let questions: GuardHeartbeat | null = null;
+    let pids: readonly number[] | undefined;
     // A paused guard accepts connections, as the kernel does that, but sends nothing.
-    const timer = setTimeout(
+    const timer = startHangTimer(
+      GREETING_MS,
+      () => (pids ??= guardsServing(link.stateDir)),
       () => {
         phase = 'given-up';
         socket.destroy();
-        if (endSilentGuards(link)) again();
-        else
-          resolve(
-            noAnswer(
-              link,
-              'it accepts connections but does not answer; kill its process, geobooth-guard',
-            ),
-          );
+        const reason =
+          'it accepts connections but does not answer; kill its process, geobooth-guard';
+        resolve(endSilentGuards(link) ? 'again' : noAnswer(link, reason));
       },
-      Math.min(GREETING_MS, deadlineMs - performance.now()),
     );
     socket.on('error', () => undefined);
     readJsonLines(socket, (value) => {
@@ -177,25 +188,47 @@ function greet(link: Link, socket: Socket, deadlineMs: number): Promise<Problem 
       else if (message.protocol !== GUARD_PROTOCOL) replaceGuard(link, message.pid);
       else {
         phase = 'there';
-        clearTimeout(timer);
+        timer.cancel();
         link.socket = socket;
         link.starting = null;
+        link.isUnfit = false;
         const { folders, selfFence, watchdog } = link;
         writeJsonLine(socket, { kind: 'hello', folders, selfFence, watchdog });
-        questions = startHeartbeat(socket, () => endHungGuard(link, socket, message.pid));
+        questions = watchGuard(link, socket, message);
         link.onThere(message.owed);
         resolve(null);
       }
     });
     socket.once('close', () => {
-      clearTimeout(timer);
+      timer.cancel();
       questions?.end();
       if (link.socket === socket) link.socket = null;
       if (phase === 'there' && !link.isClosed) lose(link);
-      if (phase === 'waiting') again();
+      if (phase === 'waiting') resolve('again');
     });
   });
 }
+
+/** A slow guard counts as missing at the same moment as one that hangs. It only is not killed. */
+const watchGuard = (
+  link: Link,
+  socket: Socket,
+  { pid, owed }: Extract<FromGuard, { kind: 'hello' }>,
+): GuardHeartbeat =>
+  startHeartbeat(socket, pid, {
+    onHang: () => endHungGuard(link, socket, pid),
+    onSlow: () => {
+      if (link.isUnfit) return;
+      const message = `the guard (process ${pid}) is busy and answers late; no resource of a ticket starts until it answers`;
+      note(link, { event: 'guard-silent', message });
+      link.onGone();
+    },
+    onCaughtUp: () => {
+      if (link.isUnfit) return;
+      note(link, { event: 'guard-back', message: 'the guard answers again' });
+      link.onThere(owed);
+    },
+  });
 
 function passOn(link: Link, message: Exclude<FromGuard, { kind: 'hello' | 'answer' }>): void {
   switch (message.kind) {
@@ -206,12 +239,14 @@ function passOn(link: Link, message: Exclude<FromGuard, { kind: 'hello' | 'answe
     case 'fence-failed':
       return link.onFenceFailed(message.report);
     case 'unfit':
+      link.isUnfit = true;
       note(link, {
         event: 'watchdog-unusable',
-        message: `${message.message}; until it works, this site accepts no ticket and gives up those it holds`,
+        message: `${message.message}; until it works, this site accepts no ticket and gives up those for which another site is ready`,
       });
       return link.onGone();
     case 'fit':
+      link.isUnfit = false;
       note(link, { event: 'guard-back', message: 'the watchdog works again' });
       return link.onThere(message.owed);
   }

@@ -21,6 +21,7 @@ export function takeGuardParent(environment: NodeJS.ProcessEnv): GuardParent | n
       const started = {
         sinceMs: performance.now(),
         hasEnded: !process.connected,
+        pids: [pid],
         end: (): void => {
           endGuard(pid, stateDir);
         },

@@ -12,6 +12,8 @@ export interface StartedGuard {
   /** Start time on the clock of performance.now(). */
   readonly sinceMs: number;
   readonly hasEnded: boolean;
+  /** Empty if the process could not be started. */
+  readonly pids: readonly number[];
   end(): void;
 }
 
@@ -24,7 +26,12 @@ export interface GuardStart {
 
 /** Starts a guard that outlives this process; `onFailure` gets the error if that fails. */
 export function startGuard(start: GuardStart, onFailure: (message: string) => void): StartedGuard {
-  const started = { sinceMs: performance.now(), hasEnded: false, end: (): void => undefined };
+  const started = {
+    sinceMs: performance.now(),
+    hasEnded: false,
+    pids: [] as number[],
+    end: (): void => undefined,
+  };
   const fail = (thrown: unknown): void => {
     started.hasEnded = true;
     onFailure(errnoText(thrown));
@@ -36,6 +43,7 @@ export function startGuard(start: GuardStart, onFailure: (message: string) => vo
       started.hasEnded = true;
     });
     child.unref();
+    if (child.pid !== undefined) started.pids.push(child.pid);
     started.end = () => child.kill('SIGKILL');
   } catch (thrown) {
     fail(thrown);

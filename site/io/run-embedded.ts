@@ -184,6 +184,7 @@ function portOf(run: Run): EmbeddedCluster {
       give(run, { kind: 'attribute', request: number, ...change });
     },
     isGuarded: true,
+    noteSuccessors: (tickets) => give(run, { kind: 'successors', tickets }),
     onGivingUp: (listener) => {
       run.giveUps.add(listener);
     },

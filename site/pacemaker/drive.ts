@@ -21,7 +21,9 @@ export interface PacemakerWorld {
 }
 
 export interface PacemakerDriver {
-  readonly port: Required<Omit<ClusterPort, 'isGuarded' | 'onChange' | 'onGivingUp' | 'onStops'>>;
+  readonly port: Required<
+    Omit<ClusterPort, 'isGuarded' | 'noteSuccessors' | 'onChange' | 'onGivingUp' | 'onStops'>
+  >;
   readonly takeSeat: (claim: SeatClaim, done: (taken: SeatTaken) => void) => void;
   readonly storeMemory: (text: string, done: (failure: Problem | null) => void) => void;
   /** Calls when another host of this site has started the daemon; from then on the site does nothing. */

@@ -208,6 +208,8 @@ export type Fault = { readonly forMs: number } & (
   | { readonly kind: 'failing-stops'; readonly host: string }
   /** The services of an embedded site crash, and every start fails until an operator cleans up. */
   | { readonly kind: 'broken-service'; readonly host: string }
+  /** The guard of an embedded site is dead, and no new one starts. Only directed plans have it. */
+  | { readonly kind: 'lost-guard'; readonly host: string }
   /** A fault of the database at that site. The model of the database carries it out, and knows the troubles. */
   | { readonly kind: 'data'; readonly host: string; readonly trouble: string }
   /** The site's cluster is in maintenance mode: it starts and stops nothing. */

@@ -46,6 +46,13 @@ type HostFault = Exclude<
   { readonly kind: 'store' | 'data' }
 >;
 
+function stepWallClock(host: Host, byMs: number): () => void {
+  // The dates of a Pacemaker cluster are as right as the clocks of its nodes.
+  if (host.pacemaker !== null) return () => undefined;
+  host.clock.wallOffsetMs += byMs;
+  return () => void (host.clock.wallOffsetMs -= byMs);
+}
+
 function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
   switch (fault.kind) {
     case 'pause':
@@ -100,16 +107,12 @@ function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
       return changeService(ring, host, fault);
     case 'broken-service':
       return host.embedded?.breakServices() ?? (() => undefined);
+    case 'lost-guard':
+      return host.embedded?.loseGuard() ?? (() => undefined);
     case 'other-node':
       return moveDaemon(ring, host, fault.isPlanned === true);
-    case 'wall-step': {
-      // The dates of a Pacemaker cluster are as right as the clocks of its nodes.
-      if (host.pacemaker !== null) return () => undefined;
-      host.clock.wallOffsetMs += fault.byMs;
-      return () => {
-        host.clock.wallOffsetMs -= fault.byMs;
-      };
-    }
+    case 'wall-step':
+      return stepWallClock(host, fault.byMs);
     case 'slew':
       return slew(ring, host, fault.rate);
     default:

@@ -2,11 +2,12 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { excerpt } from '../../ring/config/excerpt.ts';
-import { askTool, type ToolAnswer } from '../../host/system-tool.ts';
+import { askTool, awaitTool, type ToolAnswer } from '../../host/system-tool.ts';
 import { readBounded } from '../../host/owned-files.ts';
+import { LONGEST_START_MS } from '../../host/systemd-notify.ts';
 
-/** Longer than systemd's own limit for stopping a unit, 90 s by default. */
-const JOB_MS = 120_000;
+/** systemd ends a job that hangs. This is longer than its 90 s for a stop, plus all the time that a slow start asks for. */
+const JOB_MS = 120_000 + LONGEST_START_MS;
 const LOOK_MS = 10_000;
 
 export type UnitJob = 'start' | 'stop' | 'restart' | 'enable' | 'disable';
@@ -29,12 +30,17 @@ function isArbitratorUnitUsed(): boolean {
   return isActive || isEnabled;
 }
 
-/** Runs systemctl; null: this host does not run systemd. */
-function systemctl(args: readonly string[], timeoutMs: number): ToolAnswer | null {
-  const answer = askTool('systemctl', ['--no-pager', '--no-ask-password', ...args], { timeoutMs });
-  const isNotBooted = answer.said.includes('has not been booted with systemd');
-  return !answer.isInstalled || isNotBooted ? null : answer;
-}
+const QUIET = ['--no-pager', '--no-ask-password'];
+
+/** null: this host does not run systemd. */
+const ofSystemd = (answer: ToolAnswer): ToolAnswer | null =>
+  !answer.isInstalled || answer.said.includes('has not been booted with systemd') ? null : answer;
+
+const systemctl = (args: readonly string[], timeoutMs: number): ToolAnswer | null =>
+  ofSystemd(askTool('systemctl', [...QUIET, ...args], { timeoutMs }));
+
+const awaitSystemctl = async (args: readonly string[]): Promise<ToolAnswer | null> =>
+  ofSystemd(await awaitTool('systemctl', [...QUIET, ...args], { timeoutMs: JOB_MS }));
 
 const CLUSTER = 'pacemaker.service';
 
@@ -66,10 +72,10 @@ function programOfBooth(unit: string): string | null {
 const installOurs = 'install the deb or rpm package of geobooth, which includes its own unit';
 
 /** The unit file of Debian's booth has an invalid alias, so `enable` fails; `add-wants` has the same effect. */
-function systemctlJob(job: UnitJob, unit: string): ToolAnswer | null {
-  const answer = systemctl([job, '--', unit], JOB_MS);
+async function systemctlJob(job: UnitJob, unit: string): Promise<ToolAnswer | null> {
+  const answer = await awaitSystemctl([job, '--', unit]);
   if (job !== 'enable' || answer === null || !/cannot alias/i.test(answer.said)) return answer;
-  return systemctl(['add-wants', 'multi-user.target', '--', unit], JOB_MS);
+  return awaitSystemctl(['add-wants', 'multi-user.target', '--', unit]);
 }
 
 export interface UnitDone {
@@ -78,7 +84,10 @@ export interface UnitDone {
 }
 
 /** Starts, stops, restarts, enables or disables the unit; null: this host does not run systemd. */
-export function runUnitJob(job: UnitJob, unit: string): Result<UnitDone, Problem> | null {
+export async function runUnitJob(
+  job: UnitJob,
+  unit: string,
+): Promise<Result<UnitDone, Problem> | null> {
   const isStarted = job === 'start' || job === 'restart';
   const foreign = isStarted || job === 'enable' ? programOfBooth(unit) : null;
   const owner = `${unit} belongs to booth, not to geobooth: it runs ${foreign ?? ''}`;
@@ -90,7 +99,7 @@ export function runUnitJob(job: UnitJob, unit: string): Result<UnitDone, Problem
     const message = `not started, because ${unit} conflicts with ${CLUSTER}: systemd would stop the cluster and all its resources. Let the cluster run the daemon: geo booth create ip ADDRESS`;
     return err(problem('service-action-failed', message));
   }
-  const answer = systemctlJob(job, unit);
+  const answer = await systemctlJob(job, unit);
   if (answer === null) return null;
   if (answer.code === 0) return ok({ doubt: foreign === null ? null : owner });
   const isUnknown = /not found|does not exist|not loaded|could not be found/i.test(answer.said);

@@ -4,18 +4,19 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
-import { askTool } from '../../host/system-tool.ts';
+import { awaitTool } from '../../host/system-tool.ts';
 import type { Here } from '../here/here.ts';
-import { secondsText } from '../../base/span.ts';
+import { spanText } from '../../base/span.ts';
 import { findDaemonAt } from '../../host/socket-holder.ts';
 import { localSocketIn } from '../here/member-and-key.ts';
 import { isDaemon } from '../../host/process-line.ts';
 import { findDaemonOf } from '../here/hidden-daemon.ts';
+import { familyOf, startHangTimer } from '../../host/hang-timer.ts';
 
 /** Longer than the daemon itself waits until it is ready. */
 const READY_MS = 60_000;
 /** Long, because an embedded site without a guard stops its resources first. */
-export const END_MS = 90_000;
+const END_MS = 90_000;
 const LOOK_MS = 100;
 
 /** Resolves with a message for the operator. Does nothing if the daemon is already running. */
@@ -28,7 +29,10 @@ export async function startOwnDaemon(here: Here): Promise<Result<string, Problem
     const message = `this host does not run systemd, and boothd is not in the folder of geo: start the daemon with "boothd daemon -c ${config}"`;
     return err(problem('init-system-does-not-support-service-instances', message));
   }
-  const started = askTool(program, ['daemon', '-c', config], { timeoutMs: READY_MS });
+  const started = await awaitTool(program, ['daemon', '-c', config], {
+    timeoutMs: READY_MS,
+    cwd: '.',
+  });
   if (started.code !== 0) return err(failed(`the daemon did not start: ${started.said}`));
   const pid = (await here.daemonPid()) ?? 'unknown';
   return ok(
@@ -60,16 +64,16 @@ export async function stopOwnDaemon(here: Here): Promise<Result<string, Problem>
     if (errnoCode(thrown) !== 'ESRCH')
       return err(failed(`cannot stop the daemon (pid ${String(pid)}): ${errnoText(thrown)}`));
   }
-  for (let waitedMs = 0; waitedMs < END_MS; waitedMs += LOOK_MS) {
-    // The daemon releases its lock a moment before it exits.
-    const isGone = (await here.daemonPid()) !== pid && !isDaemon(pid);
-    if (isGone) return ok(`the daemon was stopped (pid ${String(pid)})`);
-    await sleep(LOOK_MS);
-  }
+  const beganMs = performance.now();
+  const timer = startHangTimer(END_MS, () => familyOf(pid));
+  // The daemon releases its lock a moment before it exits.
+  const isGone = async (): Promise<boolean> => (await here.daemonPid()) !== pid && !isDaemon(pid);
+  while (!timer.hasExpired && !(await isGone())) await sleep(LOOK_MS);
+  timer.cancel();
+  if (!timer.hasExpired) return ok(`the daemon was stopped (pid ${String(pid)})`);
+  const waited = spanText(performance.now() - beganMs);
   return err(
-    failed(
-      `the daemon (pid ${String(pid)}) did not stop within ${secondsText(END_MS)}; its log says why`,
-    ),
+    failed(`the daemon (pid ${String(pid)}) did not stop within ${waited}; its log says why`),
   );
 }
 

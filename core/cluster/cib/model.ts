@@ -174,8 +174,9 @@ export interface Operation {
   readonly name: string;
   /** 0 for operations that do not recur. */
   readonly intervalMs: number;
-  /** The operation's own, else `op_defaults`, else 20 s. */
+  /** From an attribute or a meta attribute of the `op` element, else from `op_defaults`, else 20 s. */
   readonly timeoutMs: number;
+  readonly timeoutSource: 'attribute' | 'meta' | 'default';
   readonly startDelayMs: number;
   /** Null when not configured: Pacemaker's default for the operation applies. */
   readonly onFail: OnFail | null;

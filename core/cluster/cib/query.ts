@@ -5,6 +5,7 @@ import type {
   Group,
   LossPolicy,
   NodeState,
+  Operation,
   Primitive,
   Resource,
   ResourceHistory,
@@ -72,18 +73,37 @@ interface OperationOption {
   readonly intervalMs: number;
 }
 
-/** The timeout of an operation, from its configuration, `op_defaults` or Pacemaker's default. */
+/**
+ * The timeout that Pacemaker gives an operation. The first of these applies: `pcmk_monitor_timeout` for the start and the
+ * probe of a fence device, the operation's own timeout, for a probe that of the most frequent monitor, `op_defaults`, 20 s.
+ */
 export function operationTimeoutMs(
   cib: Cib,
   primitive: Primitive,
   operation: { readonly name: string; readonly intervalMs: number },
 ): number {
+  const isProbe = operation.name === 'monitor' && operation.intervalMs === 0;
+  const ofDevice =
+    primitive.class === 'stonith' && (isProbe || operation.name === 'start')
+      ? primitive.instanceAttributes.get('pcmk_monitor_timeout')
+      : undefined;
+  if (ofDevice !== undefined) return parseCibDurationMs(ofDevice) ?? DEFAULT_TIMEOUT_MS;
   const configured = primitive.operations.find(
     ({ name, intervalMs }) => name === operation.name && intervalMs === operation.intervalMs,
   );
-  if (configured !== undefined) return configured.timeoutMs;
+  const hasOwn = configured !== undefined && configured.timeoutSource !== 'default';
+  const model = (isProbe && !hasOwn ? monitorForProbe(primitive) : undefined) ?? configured;
+  if (model !== undefined) return model.timeoutMs;
   const text = operationDefault(cib, primitive, { ...operation, option: 'timeout' });
   return text === null ? DEFAULT_TIMEOUT_MS : (parseCibDurationMs(text) ?? DEFAULT_TIMEOUT_MS);
+}
+
+/** Pacemaker passes a monitor's timeout on to the probe only if it is an attribute of the `op` element. */
+function monitorForProbe({ operations }: Primitive): Operation | undefined {
+  const [monitor] = operations
+    .filter(({ name, intervalMs, isEnabled }) => name === 'monitor' && intervalMs > 0 && isEnabled)
+    .toSorted((a, b) => a.intervalMs - b.intervalMs);
+  return monitor?.timeoutSource === 'attribute' ? monitor : undefined;
 }
 
 /** What happens to a target with this role when the ticket is lost. */

@@ -13,7 +13,8 @@ import {
   type StartDaemon,
   type StartedDaemon,
 } from './daemon-process.ts';
-import { secondsText } from '../../base/span.ts';
+import { spanText } from '../../base/span.ts';
+import { familyOf, startHangTimer } from '../../host/hang-timer.ts';
 
 export interface DaemonizeOptions {
   /** The program and its arguments, as after `node` in the process table. */
@@ -25,7 +26,7 @@ export interface DaemonizeOptions {
   readonly output: DaemonStream;
   /** Starts the child; default: this process does. */
   readonly start?: StartDaemon;
-  /** How long the child may take to become ready; default 30 s. */
+  /** How long the child may make no progress before it is ready; default 30 s. */
   readonly readyMs?: number;
 }
 
@@ -56,14 +57,16 @@ function awaitReport(started: StartedDaemon, readyMs: number): Promise<Result<nu
   return new Promise((resolve) => {
     let report = '';
     const settle = (outcome: Result<number, Problem>): void => {
-      clearTimeout(timer);
+      timer.cancel();
       resolve(outcome);
     };
-    const timer = setTimeout(() => {
+    // The daemon is a child of this process, or of the guard that this process has started.
+    const descendants = (): readonly number[] => familyOf(process.pid).slice(1);
+    const timer = startHangTimer(readyMs, descendants, (waitedMs) => {
       started.signal('SIGKILL');
-      const reason = `the daemon was not ready within ${secondsText(readyMs)} and was killed`;
+      const reason = `the daemon was not ready after ${spanText(waitedMs)} and was killed, because it seemed to hang`;
       settle(err(problem('daemon-not-ready', `${reason}; ${seeWhy}`)));
-    }, readyMs);
+    });
     const closed = new Promise((done) => line.once('close', done));
     line.on('data', (chunk: Buffer) => {
       report = (report + chunk.toString('utf8')).slice(0, MAX_REPORT_BYTES);

@@ -14,6 +14,7 @@ import { ringDocument } from '../../ring/report/ring-snapshot.ts';
 import { watchTickets, type TicketWatch } from '../../ring/view/ticket-watch.ts';
 import { paced } from './paced.ts';
 import { heartbeatMs } from './peer-reports.ts';
+import { ticketsWithSuccessor } from '../../ring/move/ready-successors.ts';
 
 export interface MemberWatchOptions {
   readonly member: Member;
@@ -21,6 +22,7 @@ export interface MemberWatchOptions {
   readonly log: Log;
   readonly defer: Defer;
   readonly yieldTickets: (tickets: ReadonlySet<string>) => void;
+  readonly noteSuccessors: (tickets: readonly string[]) => void;
   /** Called with each view of the ring that includes this member's own report. */
   readonly onKnowledge: (knowledge: RingKnowledge) => void;
 }
@@ -31,14 +33,19 @@ const PERIOD_MS = 1000;
 
 /** Checks once a heartbeat, and whenever the returned function is called. `whole`: with the report of this member, which may take a while. */
 export function watchMembers(
-  { member, clock, defer, log, yieldTickets, onKnowledge }: MemberWatchOptions,
+  { member, clock, defer, log, yieldTickets, noteSuccessors, onKnowledge }: MemberWatchOptions,
   reports: () => ReportsDocument,
   whole: () => Promise<ReportsDocument>,
 ): () => void {
+  let successors = '';
   const compareSites = (all: ReportsDocument): void => {
     const ring = ringDocument(member, { now: clock.now(), epochMs: clock.epochMs() });
     const knowledge = { config: member.setup.config, ring, reports: all };
-    yieldTickets(ticketsToYield(knowledge, ringVotes(knowledge)));
+    const votes = ringVotes(knowledge);
+    yieldTickets(ticketsToYield(knowledge, votes));
+    const withSuccessor = ticketsWithSuccessor(knowledge, votes);
+    if (withSuccessor.join() !== successors) noteSuccessors(withSuccessor);
+    successors = withSuccessor.join();
     onKnowledge(knowledge);
   };
   let watch = newRingWatch;

@@ -12,7 +12,6 @@ import { peerOfSite } from '../../client/own-peer.ts';
 import { requestRoute } from '../../client/route-request.ts';
 import { runUnitJob, unitOf, unitState, type UnitJob } from '../../client/service/booth-unit.ts';
 import {
-  END_MS,
   runningDaemon,
   startOwnDaemon,
   stopOwnDaemon,
@@ -40,11 +39,12 @@ export async function controlDaemon(
   const here = context.here();
   const unit = unitOf(configNameOf(here.configPath));
   if (!unit.ok) return [unit.error];
-  const byUnit = runUnitJob(job, unit.value);
+  if (job !== 'enable' && job !== 'disable') context.waitFor(`the daemon to ${job}`, null);
+  const byUnit = await runUnitJob(job, unit.value);
   if (byUnit?.ok === false) return [byUnit.error];
   // The unit stops only what it has started.
   if (byUnit === null || (job === 'stop' && (await runningDaemon(here)) !== null)) {
-    const done = await withoutSystemd(job, here, context);
+    const done = await withoutSystemd(job, here);
     if (!done.ok) return [done.error];
     context.inform(done.value);
   }
@@ -58,14 +58,9 @@ export async function controlDaemon(
 export const bootLine = ({ configPath }: Here): string =>
   `boothd daemon -S -c ${resolve(configPath)}`;
 
-async function withoutSystemd(
-  job: UnitJob,
-  here: Here,
-  { waitFor }: OperationContext,
-): Promise<Result<string, Problem>> {
+async function withoutSystemd(job: UnitJob, here: Here): Promise<Result<string, Problem>> {
   if (job === 'start') return startOwnDaemon(here);
   if (job === 'stop' || job === 'restart') {
-    waitFor('the daemon to exit', END_MS);
     const stopped = await stopOwnDaemon(here);
     return stopped.ok && job === 'restart' ? startOwnDaemon(here) : stopped;
   }

@@ -93,8 +93,8 @@ export async function undoJoin(
   }
   const unit = unitOf(configNameOf(here.configPath));
   if (unit.ok) {
-    runUnitJob('disable', unit.value);
-    if (runUnitJob('stop', unit.value) === null) await stopWithoutSystemd(here);
+    await runUnitJob('disable', unit.value);
+    if ((await runUnitJob('stop', unit.value)) === null) await stopWithoutSystemd(here);
   }
   const isStateNew = (await loadText(noteOf(here))) === NEW_STATE;
   const paths =

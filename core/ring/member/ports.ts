@@ -72,6 +72,8 @@ export interface ClusterPort {
    * member gives them away. Absent: this cluster never says so.
    */
   onGivingUp?(listener: (tickets: readonly string[], reason: string) => void): void;
+  /** Sets the held tickets for which another site is ready. Absent: it makes no difference. */
+  noteSuccessors?(tickets: readonly string[]): void;
   /**
    * Calls the listener for every ticket that was loaded, even one without resources: once the cluster has been read, and
    * after each change. Until then the stops are unknown. A ticket that is revoked is reported as `stopping` before that

@@ -64,5 +64,5 @@ export const pauseText = (one: Declaration, context: TicketContext): string =>
 
 const stuckText = ({ site, overrunMs }: Declaration, context: TicketContext): string =>
   overrunMs === Infinity
-    ? `${nameOf(context, site)} cannot stop the resources of the ticket (maintenance mode, unmanaged or blocked); ${FORCE_ADVICE}`
+    ? `${nameOf(context, site)} cannot stop the resources of the ticket (maintenance mode, unmanaged, blocked or without a guard); ${FORCE_ADVICE}`
     : `${nameOf(context, site)} cannot confirm that the resources of the ticket have stopped; see "geo status" there`;

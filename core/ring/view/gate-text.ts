@@ -25,7 +25,7 @@ export function pauseText({ ticket, seen, standby }: PauseFacts): string | null 
   const what =
     cause === 'stuck'
       ? 'has failed to stop the service'
-      : `cannot stop the service (${reason ?? 'maintenance mode, or an unmanaged or blocked resource'})`;
+      : `cannot stop the service (${reason ?? 'maintenance mode, a missing guard, or an unmanaged or blocked resource'})`;
   const silence = there?.isThere === true ? '' : ' and does not answer';
   // Another site has been given the ticket by force already.
   if (ticket.leader !== null && ticket.leader !== site)

@@ -52,5 +52,5 @@ test('an answer that is cut off, too long or late is an error', async () => {
   expect(await ask('/cut')).toContain('it closed the connection before it had answered');
   const long = { method: 'PUT', body: 'x'.repeat(500) } as const;
   expect(await ask('/', long, 400)).toContain('its answer is too long');
-  expect(await ask('/silent', { timeoutMs: 50 })).toContain('timeout after 0.05 s');
+  expect(await ask('/silent', { timeoutMs: 50 })).toMatch(/timeout after [\d.]+ s/);
 });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { LogEvent } from '../../../core/base/log-event.ts';
 import { systemdService, type Service } from '../../../core/host/systemd-notify.ts';
 import {
@@ -52,6 +52,20 @@ describe('what systemd is told', () => {
       '/run/systemd/notify: STATUS=a READY=0',
       '/run/systemd/notify: STOPPING=1',
       '/run/systemd/notify: EXTEND_TIMEOUT_USEC=60000000',
+    ]);
+  });
+
+  it('is a request for more time during the start, and none after it', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { ready, flush } = open({ ...underSystemd });
+    vi.advanceTimersByTime(10_000);
+    ready('ready');
+    vi.advanceTimersByTime(30_000);
+    await flush();
+    expect(lines()).toEqual([
+      '/run/systemd/notify: EXTEND_TIMEOUT_USEC=45000000',
+      '/run/systemd/notify: READY=1 STATUS=ready',
     ]);
   });
 

@@ -56,7 +56,7 @@ export function runControlPlanes(ring: Ring): ControlPlanes {
   ring.openControlPlane = (host, running) => {
     if (!ring.hosts.has(host.name)) return null;
     const scene = daemonScene(ring, host);
-    const { member, changes, yieldTickets } = running;
+    const { member, changes, yieldTickets, noteSuccessors } = running;
     const { run } = host;
     const defer: Defer = (afterMs, call) => {
       if (host.run === run)
@@ -96,6 +96,7 @@ export function runControlPlanes(ring: Ring): ControlPlanes {
       ...world,
       probes,
       yieldTickets,
+      noteSuccessors,
       onKnowledge: (knowledge) => plane.started?.onKnowledge(knowledge),
       makeReport: reportMaker(scene, member, moving),
       witnesses: witnessView(running),

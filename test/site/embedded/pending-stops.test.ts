@@ -162,6 +162,7 @@ describe('the guard (R14)', () => {
   it('that does not come back has the tickets given away, and keeps new ones from being taken', () => {
     const host = guarded();
     commit(host, 'T', true, leaseOf(host, 10_000));
+    give(host, { kind: 'successors', tickets: ['T'] });
     give(host, { kind: 'guard-gone' });
     pass(host, 1900);
     // A second unusable guard does not restart the wait.
@@ -225,6 +226,57 @@ describe('the guard (R14)', () => {
     give(host, { kind: 'stop', stopResources: true });
     expect(told(host)).toEqual(['farewell']);
   });
+});
+
+describe('a holder without a guard, while no other site is ready', () => {
+  const alone = (): Host => {
+    const host = guarded();
+    commit(host, 'T', true, leaseOf(host, 60_000));
+    give(host, { kind: 'guard-gone' });
+    pass(host, 3000);
+    return host;
+  };
+  const isPaused = ({ state }: Host): boolean =>
+    state.reportedStops.byTicket.get('T')?.cannotStop !== undefined;
+
+  it('keeps the service, and declares that it cannot stop until the guard is back', () => {
+    const host = alone();
+    expect(isPaused(host)).toBe(true);
+    pass(host, 30_000);
+    expect(host.logs.filter(({ event }) => event === 'unguarded')).toHaveLength(1);
+    give(host, { kind: 'guard-there', owed: [] });
+    expect(isPaused(host)).toBe(false);
+    expect(host.givenUp).toEqual([]);
+    expect(host.calls).toEqual(['start ip', 'start httpd']);
+  });
+
+  it('gives the ticket up as soon as a site is ready', () => {
+    const host = alone();
+    give(host, { kind: 'successors', tickets: ['T'] });
+    expect(host.givenUp).toEqual([['T']]);
+    expect(isPaused(host)).toBe(false);
+  });
+
+  it('still stops the service when its lease ends', () => {
+    const host = alone();
+    pass(host, 57_000);
+    expect([...host.running]).toEqual([]);
+    expect(isPaused(host)).toBe(false);
+  });
+
+  it('sends each renewal, because a slow guard would act on the old deadline', () => {
+    const host = alone();
+    commit(host, 'T', true, leaseOf(host, 60_000));
+    expect(told(host).at(-1)).toBe('owe T in 60000: ');
+  });
+});
+
+it('a slow probe delays the stops of a lost ticket by one second at most', () => {
+  const status = '<tickets><ticket_state id="T" granted="true"/></tickets>';
+  const host = guarded({ running: ['ip', 'httpd'], hanging: ['monitor httpd'] }, status);
+  commit(host, 'T', true, leaseOf(host, 10_000));
+  commit(host, 'T', false);
+  expect(host.state.guard.pendingStops.get('T')?.limitAt).toBe(after(host.now, 1000));
 });
 
 describe('a daemon that is stopped while there is no guard', () => {

@@ -79,6 +79,8 @@ function readOperation(op: XmlElement, scene: OperationScene, reading: Reading):
     name: name ?? '',
     intervalMs,
     timeoutMs: spanMs('timeout', setting('timeout'), DEFAULT_TIMEOUT_MS),
+    timeoutSource:
+      attribute(op, 'timeout') !== null ? 'attribute' : meta.has('timeout') ? 'meta' : 'default',
     startDelayMs: spanMs('start-delay', setting('start-delay'), 0),
     onFail: readOnFail(op, setting('on-fail'), reading),
     isEnabled: readEnabled(op, setting('enabled'), reading),

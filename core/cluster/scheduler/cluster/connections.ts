@@ -69,6 +69,7 @@ export const monitor = (name: string, intervalMs: number): Operation => ({
   name: 'monitor',
   intervalMs,
   timeoutMs: 30_000,
+  timeoutSource: 'attribute',
   startDelayMs: 0,
   onFail: null,
   isEnabled: true,

@@ -17,7 +17,7 @@ import type { ResourceState, TrueMoment } from '../resources.ts';
 import type { ClusterScene, SiteCluster, ClusterHost, ClusterDaemon } from '../site-cluster.ts';
 import { createAgents, type Agents } from './agents.ts';
 import { type EmbeddedRun, type Machine, runEmbedded } from './daemon-run.ts';
-import { createGuard } from './guard.ts';
+import { createGuard, type MortalGuard } from './guard.ts';
 import { embeddedPort } from './port.ts';
 import { resourceOf, siteDocument } from './site-document.ts';
 
@@ -30,6 +30,7 @@ export interface EmbeddedCluster extends SiteCluster {
   /** null: no daemon runs. */
   readonly state: () => EmbeddedState | null;
   readonly breakServices: Agents['breakServices'];
+  readonly loseGuard: MortalGuard['lose'];
 }
 
 export interface EmbeddedScene extends Pick<
@@ -106,6 +107,7 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
         tickets.forEach(probe);
       };
     },
+    loseGuard: guard.lose,
     noteDaemonEnded: () => {
       run = null;
       lastRequests.clear();

@@ -30,7 +30,39 @@ export interface Guard {
   readonly powerOff: () => void;
 }
 
-export function createGuard(host: () => ClusterHost, agents: Agents): Guard {
+export interface MortalGuard extends Guard {
+  /** The guard dies. A new one starts only when the returned function is called. */
+  readonly lose: () => () => void;
+}
+
+export function createGuard(host: () => ClusterHost, agents: Agents): MortalGuard {
+  const guard = createWorkingGuard(host, agents);
+  let daemon: Parameters<Guard['attend']>[0] = null;
+  let isLost = false;
+  const attend: Guard['attend'] = (say) => {
+    daemon = say;
+    if (isLost) say?.({ kind: 'guard-gone' });
+    else guard.attend(say);
+  };
+  const setLost = (isNow: boolean): void => {
+    isLost = isNow;
+    guard.powerOff();
+    attend(daemon);
+  };
+  return {
+    ...guard,
+    attend,
+    hear: (words) => {
+      if (!isLost) guard.hear(words);
+    },
+    lose: () => {
+      setLost(true);
+      return () => setLost(false);
+    },
+  };
+}
+
+function createWorkingGuard(host: () => ClusterHost, agents: Agents): Guard {
   let memory = emptyMemory;
   let say: ((input: EmbeddedInput) => void) | null = null;
   let alarm: Due | null = null;

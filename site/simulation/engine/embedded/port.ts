@@ -78,6 +78,7 @@ export function embeddedPort(
       run.listeners.change = listener;
     },
     isGuarded: true,
+    noteSuccessors: (tickets) => run.give({ kind: 'successors', tickets }),
     onGivingUp: (listener) => {
       run.listeners.givingUp = listener;
     },

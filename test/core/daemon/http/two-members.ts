@@ -205,6 +205,7 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
     local: () => mergeLocalConfig({ cluster: 'none' }, {}),
     webhookTrouble: () => null,
     yieldTickets: () => undefined,
+    noteSuccessors: () => undefined,
     onKnowledge: () => undefined,
     member: one.member,
     clock,

@@ -20,7 +20,7 @@ const source = `
   if (report === null) {
     void startInBackground({
       command: process.argv.slice(1), name: 'boothd', environment: process.env, output: 'ignore',
-      readyMs: how === 'hangs' ? 300 : 20_000,
+      readyMs: how === 'hangs' ? 300 : how === 'slow' ? 1000 : 20_000,
     }).then((started) => {
       console.log(started.ok ? 'pid ' + started.value : started.error.message);
       process.exitCode = started.ok ? 0 : 1;
@@ -30,6 +30,9 @@ const source = `
     if (marked) report.failed('the mark was inherited');
     report.ready();
     setInterval(() => {}, 1000);
+  } else if (how === 'slow') {
+    while (process.uptime() < 2.5);
+    report.ready();
   } else if (how === 'fails') {
     report.failed('cannot listen on UDP 10.0.0.1:9929: not here');
     process.exit(1);
@@ -75,6 +78,10 @@ describe('going into the background', () => {
     }
   });
 
+  it('waits beyond the limit for a daemon that makes progress', async () => {
+    expect(await start('slow')).toMatchObject({ code: 0 });
+  });
+
   it.each([
     ['fails', 'cannot listen on UDP 10.0.0.1:9929: not here\n'],
     [
@@ -85,10 +92,7 @@ describe('going into the background', () => {
       'crashes',
       'the daemon exited before it was ready (SIGSEGV); repeat the command with -S to see why\n',
     ],
-    [
-      'hangs',
-      'the daemon was not ready within 0.3 s and was killed; repeat the command with -S to see why\n',
-    ],
+    ['hangs', expect.stringMatching(/^the daemon was not ready after [\d.]+ s and was killed/)],
   ])('returns non-zero with the reason when the daemon %s', async (how, reason) => {
     expect(await start(how)).toMatchObject({ code: 1, stdout: reason });
   });

@@ -292,6 +292,7 @@ describe('a watchdog', () => {
           resolve(tickets);
         });
       });
+      cluster.noteSuccessors?.(['T']);
       await commit(cluster, grantOf('T', 60_000));
       expect(await givenAway).toEqual(['T']);
       expect(logs.find(({ event }) => event === 'watchdog-unusable')).toMatchObject({

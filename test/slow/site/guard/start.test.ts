@@ -44,11 +44,8 @@ function writeProgram(): void {
   writeFileSync(at('program'), script, { mode: 0o755 });
 }
 
-it('the daemon waits for a slow guard instead of starting a second one', async () => {
-  writeProgram();
-  const logs: LogEvent[] = [];
-  const seen = (event: string): number => logs.filter((one) => one.event === event).length;
-  const link = await linkGuard({
+const linkWith = ({ patienceMs, logs }: { patienceMs: number; logs: LogEvent[] }) =>
+  linkGuard({
     stateDir: folder.path,
     command: [at('program')],
     selfFence: null,
@@ -60,8 +57,14 @@ it('the daemon waits for a slow guard instead of starting a second one', async (
     onHeard: () => undefined,
     onActed: () => undefined,
     onFenceFailed: () => undefined,
-    patienceMs: 4000,
+    patienceMs,
   });
+
+it('the daemon waits for a slow guard instead of starting a second one', async () => {
+  writeProgram();
+  const logs: LogEvent[] = [];
+  const seen = (event: string): number => logs.filter((one) => one.event === event).length;
+  const link = await linkWith({ patienceMs: 4000, logs });
   if (!link.ok) expect.unreachable(link.error.message);
   const [first] = guards();
   signalProcess(first ?? expect.unreachable('a guard'), 'SIGKILL');
@@ -73,4 +76,14 @@ it('the daemon waits for a slow guard instead of starting a second one', async (
   expect(guards()).toHaveLength(1);
   link.value.close();
   await waitUntil('the guard to end', () => guards().length === 0 && !existsSync(at('guard.sock')));
+});
+
+it('a guard that makes progress may need longer than the limit to start', async () => {
+  const script = `#!/bin/sh
+    exec ${process.execPath} -e 'while (process.uptime() < 2.5); require(process.argv[1])' ${guardProgram} "$@"\n`;
+  writeFileSync(at('program'), script, { mode: 0o755 });
+  const link = await linkWith({ patienceMs: 1500, logs: [] });
+  if (!link.ok) expect.unreachable(link.error.message);
+  link.value.close();
+  await waitUntil('the guard to end', () => guards().length === 0);
 });

@@ -1,0 +1,80 @@
+/** The holder A loses its guard (R14). It ends the service only if B can take over, and the service never runs twice. */
+import { expect, test } from 'vitest';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
+import { violationLine } from '../../simulation/checkers/checker.ts';
+import { liveness } from '../../simulation/checkers/liveness.ts';
+import { mutualExclusion } from '../../simulation/checkers/mutual-exclusion.ts';
+import { runPlan } from '../../simulation/run-seed.ts';
+import { grant, planOf } from '../../simulation/scenarios/plan-of.ts';
+
+const [LOST_MS, RETURN_MS, END_MS] = [40_000, 80_000, 150_000];
+const ticket = { expireMs: 10_000, renewalMs: 5000, timeoutMs: 1000 };
+
+/** Members request reports only after this act. */
+const reports: PlanItem = { atMs: 5000, kind: 'automate', host: 'A', ticket: 'db', stableMs: 1e9 };
+const guardLostUntil = (untilMs: number): PlanItem => ({
+  atMs: LOST_MS,
+  kind: 'lost-guard',
+  host: 'A',
+  forMs: untilMs - LOST_MS,
+});
+const bIsOff: PlanItem = { atMs: 15_000, kind: 'reboot', host: 'B', forMs: RETURN_MS - 15_000 };
+
+/** Resolves with the starts and stops from the loss of the guard until the faults end. No overlap is excused. */
+async function changesAfter(items: readonly PlanItem[]) {
+  const changes: { what: string; atMs: number }[] = [];
+  const plan = planOf({ ticket, items: [grant('A'), ...items], faultsUntilMs: END_MS });
+  const { violations, excused } = await runPlan(plan, {
+    checkers: [
+      mutualExclusion,
+      liveness,
+      {
+        name: 'changes',
+        create: ({ nowMs }) => ({
+          observe: (seen) => {
+            if (seen.kind === 'resource' && nowMs() >= LOST_MS && nowMs() < END_MS - 1000)
+              changes.push({ what: `${seen.host} ${seen.state}`, atMs: nowMs() });
+          },
+        }),
+      },
+    ],
+  });
+  expect(violations.map(violationLine)).toEqual([]);
+  expect(excused).toEqual({});
+  return changes.filter(({ what }) => !what.endsWith('stopping'));
+}
+
+const handOver = [{ what: 'A stopped' }, { what: 'B running' }];
+
+test('a site that is ready takes over within seconds', async () => {
+  const changes = await changesAfter([reports, guardLostUntil(END_MS)]);
+  expect(changes).toMatchObject(handOver);
+  expect(changes[1]?.atMs).toBeLessThan(LOST_MS + 5000);
+});
+
+test('the service keeps running while the other site is off, and moves when that returns', async () => {
+  const changes = await changesAfter([reports, bIsOff, guardLostUntil(END_MS)]);
+  expect(changes).toMatchObject(handOver);
+  expect(changes[0]?.atMs).toBeGreaterThan(RETURN_MS);
+  expect((changes[1]?.atMs ?? NaN) - (changes[0]?.atMs ?? NaN)).toBeLessThan(2000);
+});
+
+test('the service keeps running while no reports arrive', async () => {
+  expect(await changesAfter([guardLostUntil(END_MS)])).toEqual([]);
+});
+
+test.each(['kill', 'pause'] as const)(
+  'a site that returns after a %s of the daemon does not start the service a second time',
+  async (kind) => {
+    const failure = { atMs: 50_000, kind, host: 'A', tornRate: 0, forMs: END_MS - 50_000 };
+    const items = [reports, bIsOff, guardLostUntil(END_MS - 500), failure];
+    expect(await changesAfter(items)).toEqual([]);
+  },
+);
+
+test('automatic failover works again when the guard is back', async () => {
+  const death = { atMs: 110_000, kind: 'power-loss', host: 'A', draw: 0, forMs: 40_000 } as const;
+  const changes = await changesAfter([reports, bIsOff, guardLostUntil(60_000), death]);
+  expect(changes).toMatchObject(handOver);
+  expect(changes[0]?.atMs).toBe(death.atMs);
+});
