@@ -23,6 +23,7 @@ import { type Answered, askLocal, type Exchange } from './ask-local.ts';
 import { parseJson } from '../base/json.ts';
 import { secondsText } from '../base/span.ts';
 import { certificateName } from '../api/token.ts';
+import { type HangTimer, startHangTimer } from '../host/hang-timer.ts';
 
 export type ApiPeer =
   | { readonly kind: 'local'; readonly socketPath: string }
@@ -127,20 +128,28 @@ export async function exchange(
   );
 }
 
+/** The work of this process, such as loading TLS on a slow host, does not count as silence of the other host. */
+const thisProcess = (): readonly number[] => [process.pid];
+
+/** A completed handshake shows that the other daemon makes progress, so the time begins again then. */
 async function exchangeRemotely(
   peer: RemotePeer,
   { method, path, headers, body, timeoutMs }: Exchange,
 ): Promise<Result<Answered, ApiFailure>> {
   const { Agent, request } = await import('undici');
-  const limits = { headersTimeout: timeoutMs, bodyTimeout: timeoutMs };
+  const abort = new AbortController();
+  const giveUp = (): void => abort.abort(new DOMException('no answer', 'TimeoutError'));
+  let timer: HangTimer | undefined;
   const agent = new Agent({
-    ...limits,
+    headersTimeout: 0,
+    bodyTimeout: 0,
     maxResponseSize: ANSWER_BYTES_MAX,
     pipelining: 1,
     connect: (_, done) => {
       connectPinned(peer, timeoutMs, (thrown, socket) => {
-        if (socket === null) done(thrown ?? new Error('no connection'), null);
-        else done(null, socket);
+        if (socket === null) return done(thrown ?? new Error('no connection'), null);
+        timer ??= startHangTimer(timeoutMs, thisProcess, giveUp);
+        done(null, socket);
       });
     },
   });
@@ -150,12 +159,13 @@ async function exchangeRemotely(
       headers,
       body,
       dispatcher: agent,
-      signal: AbortSignal.timeout(timeoutMs),
+      signal: abort.signal,
     });
     return ok({ status: response.statusCode, text: await response.body.text() });
   } catch (thrown) {
     return err(failureOf(peer, thrown));
   } finally {
+    timer?.cancel();
     await agent.destroy();
   }
 }
@@ -210,20 +220,20 @@ function openTls(
   const settle: Connected = (thrown, socket) => {
     if (isOver) return;
     isOver = true;
-    clearTimeout(timer);
+    timer.cancel();
     done(thrown, socket);
   };
   const named = fingerprint === undefined ? {} : { servername: certificateName(fingerprint) };
   const socket = connectTls({ host: address, port, rejectUnauthorized: false, ...named }, () => {
     settle(null, socket);
   });
-  const giveUpAfter = (limitMs: number): NodeJS.Timeout =>
-    setTimeout(() => {
+  const giveUpAfter = (limitMs: number): HangTimer =>
+    startHangTimer(limitMs, thisProcess, () => {
       socket.destroy(new Error(`no connection within ${secondsText(limitMs)}`));
-    }, limitMs);
+    });
   let timer = giveUpAfter(Math.min(CONNECT_MS, timeoutMs));
   socket.once('connect', () => {
-    clearTimeout(timer);
+    timer.cancel();
     if (!isOver) timer = giveUpAfter(timeoutMs);
   });
   socket.once('error', (thrown) => {

@@ -9,6 +9,8 @@ import { readFileSync } from 'node:fs';
 
 const LONGEST_FACTOR = 10;
 const CHECK_MS = 200;
+/** The checks themselves must not slow a slow host down further. */
+const PAUSE_FACTOR = 50;
 const FAMILY_MAX = 100;
 
 /** The longest wait under that limit. */
@@ -32,13 +34,17 @@ export function startHangTimer(
     const nowMs = performance.now();
     if (!hasProgressed()) idleMs += nowMs - checkedMs;
     checkedMs = nowMs;
-    if (idleMs < limitMs && nowMs - beganMs < longestWaitMs(limitMs)) return;
-    timer.cancel();
+    if (idleMs < limitMs && nowMs - beganMs < longestWaitMs(limitMs))
+      return checkAfter(Math.max(CHECK_MS, PAUSE_FACTOR * (performance.now() - nowMs)));
     timer.hasExpired = true;
     onExpiry?.(nowMs - beganMs);
   };
-  const interval = setInterval(check, Math.min(CHECK_MS, limitMs / 2)).unref();
-  const timer = { hasExpired: false, cancel: (): void => clearInterval(interval) };
+  let next: NodeJS.Timeout | undefined;
+  const checkAfter = (pauseMs: number): void => {
+    next = setTimeout(check, Math.min(pauseMs, limitMs / 2)).unref();
+  };
+  const timer = { hasExpired: false, cancel: (): void => clearTimeout(next) };
+  checkAfter(CHECK_MS);
   return timer;
 }
 

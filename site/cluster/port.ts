@@ -42,4 +42,6 @@ export type ClusterChange =
   | { readonly kind: 'left' }
   /** The resources of the ticket stop in another way than before. */
   | { readonly kind: 'stops'; readonly ticket: string; readonly stops: TicketStops }
+  /** The guard is missing, or is back. */
+  | { readonly kind: 'guard' }
   | { readonly kind: 'configuration' };

@@ -64,6 +64,7 @@ export function updatePendingStops(turn: Turn): void {
  */
 export function noteGuardConnected(turn: Turn, owed: readonly string[]): void {
   const { state } = turn;
+  if (state.guard.giveUpAt !== null) emit(turn, { kind: 'change', change: { kind: 'guard' } });
   const pendingStops = new Map<string, PendingStops>(
     owed.map((ticket) => [ticket, inherited(turn.moment.now)]),
   );
@@ -88,8 +89,10 @@ export function noteGuardLost(turn: Turn): void {
   const { guard } = turn.state;
   const known = [...guard.pendingStops].filter(([, { basis }]) => basis !== null);
   const giveUpAt = guard.giveUpAt ?? after(turn.moment.now, GUARD_GRACE_MS);
-  const gone = { ...guard, isThere: false, giveUpAt, pendingStops: new Map(known) };
+  const withSuccessor = guard.giveUpAt === null ? [] : guard.withSuccessor;
+  const gone = { ...guard, isThere: false, giveUpAt, withSuccessor, pendingStops: new Map(known) };
   turn.state = { ...turn.state, guard: gone };
+  emit(turn, { kind: 'change', change: { kind: 'guard' } });
 }
 
 /** When the guard must next hear about a ticket whose resources are being stopped. */

@@ -217,7 +217,7 @@ export interface GuardState {
   readonly isThere: boolean;
   /** The guard is lost: tickets are given away at this time unless it is back; null: connected, or never was. */
   readonly giveUpAt: Instant | null;
-  /** The held tickets for which another site is ready. */
+  /** The held tickets for which another site has been found ready since the guard was lost. */
   readonly withSuccessor: readonly string[];
   /** The tickets that this site keeps without a guard, because no other site is ready. */
   readonly kept: readonly string[];

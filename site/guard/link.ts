@@ -48,6 +48,7 @@ export interface GuardLink {
 
 const PATIENCE_MS = 10_000;
 const RETRY_MS = 20;
+const RETRY_MAX_MS = 1000;
 /** A guard sends its greeting at once; after this time without progress it counts as hanging. */
 const GREETING_MS = 2000;
 /** A guard that makes no progress may wait for a slow disk, so it is not replaced before this time. */
@@ -120,6 +121,7 @@ async function attach(link: Link): Promise<Problem | null> {
 
 async function connectGuard(link: Link, timer: HangTimer): Promise<Problem | null> {
   let last = 'it closes each connection at once';
+  const beganMs = performance.now();
   while (!timer.hasExpired && !link.isClosed && link.starting?.hasEnded !== true) {
     const dialled = await dial(guardSocketPath(link.stateDir));
     if (typeof dialled === 'string') {
@@ -130,7 +132,8 @@ async function connectGuard(link: Link, timer: HangTimer): Promise<Problem | nul
       if (outcome !== 'again') return outcome;
       forgetStarted(link);
     }
-    await sleep(RETRY_MS);
+    // On a slow host, frequent attempts would take the processor from the guard.
+    await sleep(RETRY_MS + Math.min(RETRY_MAX_MS, (performance.now() - beganMs) / 20));
   }
   return noAnswer(link, last);
 }

@@ -31,6 +31,8 @@ export function guardWatchdog(): GuardWatchdog {
   /** A device that cannot be disarmed is armed, but not open here: an earlier guard was killed, or a write has failed. */
   let isLeftArmed = false;
   let opened: Opened | null = null;
+  /** A device that has failed is tried even without a ticket. Otherwise the site would look ready again. */
+  let hasFailed = false;
 
   /** After a failed write the device is closed, and opened again for the next one. */
   const feed = ({ device, isNoWayOut }: Opened): void => {
@@ -49,7 +51,7 @@ export function guardWatchdog(): GuardWatchdog {
     opened = null;
   };
   const tend = (memory: GuardMemory, now: Instant): string | null => {
-    const isWanted = hasPendingStops(memory) || isLeftArmed;
+    const isWanted = hasPendingStops(memory) || isLeftArmed || hasFailed;
     if (configured !== null && opened === null && isWanted) {
       const { path, facts } = configured;
       const found = openWatchdog(path);
@@ -58,8 +60,8 @@ export function guardWatchdog(): GuardWatchdog {
       isLeftArmed = false;
     }
     if (opened === null || !isSafe(memory, now)) return null;
-    if (hasPendingStops(memory)) feed(opened);
-    else callOff();
+    if (hasPendingStops(memory) || hasFailed) feed(opened);
+    if (!hasPendingStops(memory)) callOff();
     return null;
   };
   return {
@@ -70,8 +72,11 @@ export function guardWatchdog(): GuardWatchdog {
     },
     tend: (memory, now) => {
       try {
-        return tend(memory, now);
+        const fault = tend(memory, now);
+        hasFailed = fault !== null;
+        return fault;
       } catch (thrown) {
+        hasFailed = true;
         return `cannot write to the watchdog: ${errnoText(thrown)}`;
       }
     },

@@ -118,6 +118,22 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
     (dead) => expectGivenAway(dead, 'SIGSTOP'),
   );
 
+  story(
+    'no guard, and no other site',
+    { network: '127.0.199', ...unhurried, ...inFolder },
+    async (dead) => {
+      const program = join(dead.ring.folder, 'dist', 'geobooth-guard');
+      dead.act("takes the guard's program away", () => renameSync(program, `${program}.away`));
+      await dead.killDaemon(2);
+      dead.signalGuard('SIGKILL');
+      await dead.holder().waitForEvent('unguarded');
+      await dead.untilRenewed();
+      expect(doings(dead, 1)).toEqual(started);
+      await dead.startDaemon(2);
+      await expectTakenAfterwards(dead);
+    },
+  );
+
   // Nothing stops them then: `acquire-after` must leave a supervisor the time to start the daemon.
   const patient = { expireMs: 24_000, acquireAfterMs: 12_000 };
   story('both killed', { network: '127.0.95', ...patient }, async (dead) => {

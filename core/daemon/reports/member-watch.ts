@@ -14,7 +14,7 @@ import { ringDocument } from '../../ring/report/ring-snapshot.ts';
 import { watchTickets, type TicketWatch } from '../../ring/view/ticket-watch.ts';
 import { paced } from './paced.ts';
 import { heartbeatMs } from './peer-reports.ts';
-import { ticketsWithSuccessor } from '../../ring/move/ready-successors.ts';
+import { needsSuccessor, ticketsWithSuccessor } from '../../ring/move/ready-successors.ts';
 
 export interface MemberWatchOptions {
   readonly member: Member;
@@ -36,16 +36,22 @@ export function watchMembers(
   { member, clock, defer, log, yieldTickets, noteSuccessors, onKnowledge }: MemberWatchOptions,
   reports: () => ReportsDocument,
   whole: () => Promise<ReportsDocument>,
+  renewSites: () => Promise<unknown>,
 ): () => void {
-  let successors = '';
+  const knowledgeOf = (all: ReportsDocument): RingKnowledge => ({
+    config: member.setup.config,
+    ring: ringDocument(member, { now: clock.now(), epochMs: clock.epochMs() }),
+    reports: all,
+  });
+  // A site may have failed since its last report, and the service must not end in vain.
+  const findSuccessors = paced({ clock, defer }, PERIOD_MS, async () => {
+    await renewSites();
+    noteSuccessors(ticketsWithSuccessor(knowledgeOf(await whole())));
+  });
   const compareSites = (all: ReportsDocument): void => {
-    const ring = ringDocument(member, { now: clock.now(), epochMs: clock.epochMs() });
-    const knowledge = { config: member.setup.config, ring, reports: all };
-    const votes = ringVotes(knowledge);
-    yieldTickets(ticketsToYield(knowledge, votes));
-    const withSuccessor = ticketsWithSuccessor(knowledge, votes);
-    if (withSuccessor.join() !== successors) noteSuccessors(withSuccessor);
-    successors = withSuccessor.join();
+    const knowledge = knowledgeOf(all);
+    yieldTickets(ticketsToYield(knowledge, ringVotes(knowledge)));
+    if (needsSuccessor(all)) findSuccessors();
     onKnowledge(knowledge);
   };
   let watch = newRingWatch;

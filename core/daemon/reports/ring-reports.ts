@@ -100,6 +100,12 @@ export function ringReports(given: RingReportsOptions): ReportExchange {
         options,
         () => reportsWith(null),
         async () => reportsWith(await own.recent(heartbeatMs(member) + OWN_KEPT_MS)),
+        () =>
+          Promise.all(
+            [...member.peers.values()]
+              .filter((peer) => peer.member.role === 'site' && peers.canReport(peer))
+              .map((peer) => peers.renew(peer.member)),
+          ),
       );
     },
     close: () => {

@@ -162,8 +162,8 @@ describe('the guard (R14)', () => {
   it('that does not come back has the tickets given away, and keeps new ones from being taken', () => {
     const host = guarded();
     commit(host, 'T', true, leaseOf(host, 10_000));
-    give(host, { kind: 'successors', tickets: ['T'] });
     give(host, { kind: 'guard-gone' });
+    give(host, { kind: 'successors', tickets: ['T'] });
     pass(host, 1900);
     // A second unusable guard does not restart the wait.
     give(host, { kind: 'guard-gone' });

@@ -59,6 +59,11 @@ test('the service keeps running while the other site is off, and moves when that
   expect((changes[1]?.atMs ?? NaN) - (changes[0]?.atMs ?? NaN)).toBeLessThan(2000);
 });
 
+test('the service keeps running if the other site has failed since its last report', async () => {
+  const off = { ...bIsOff, atMs: LOST_MS - 1, forMs: END_MS - LOST_MS };
+  expect(await changesAfter([reports, off, guardLostUntil(END_MS - 500)])).toEqual([]);
+});
+
 test('the service keeps running while no reports arrive', async () => {
   expect(await changesAfter([guardLostUntil(END_MS)])).toEqual([]);
 });

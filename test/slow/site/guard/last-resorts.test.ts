@@ -292,8 +292,9 @@ describe('a watchdog', () => {
           resolve(tickets);
         });
       });
-      cluster.noteSuccessors?.(['T']);
       await commit(cluster, grantOf('T', 60_000));
+      await waitUntil('the device to fail', () => has('watchdog-unusable'));
+      cluster.noteSuccessors?.(['T']);
       expect(await givenAway).toEqual(['T']);
       expect(logs.find(({ event }) => event === 'watchdog-unusable')).toMatchObject({
         level: 'error',
