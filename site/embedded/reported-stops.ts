@@ -64,14 +64,18 @@ export function tellStops(turn: Turn): void {
 }
 
 /** The short time of a kill is declared only while a guard is there to keep it. */
-const withoutGuard = (
+function withoutGuard(
   { guard, killable }: EmbeddedState,
   ticket: string,
   limit: StopLimit,
-): StopLimit =>
-  guard.isThere
-    ? limit
-    : { ...limit, longestMs: Math.max(limit.longestMs, killable.get(ticket)?.plannedMs ?? 0) };
+): StopLimit {
+  if (guard.isThere) return limit;
+  const longestMs = Math.max(limit.longestMs, killable.get(ticket)?.plannedMs ?? 0);
+  const pause = guard.kept.includes(ticket) ? { cannotStop: NO_GUARD } : {};
+  return { ...pause, ...limit, longestMs };
+}
+
+const NO_GUARD = 'if its daemon fails, because its guard does not work';
 
 /** A killed process may wait for its disk for a long time, but no other site has to wait for that. */
 const leftAfterKill = ({ waitingFor, kill }: Draining): readonly string[] =>
