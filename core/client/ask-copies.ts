@@ -140,7 +140,7 @@ const REFUSALS: Partial<Readonly<Record<ResultCode, string>>> = {
   'term-outdated':
     'the request is from an earlier term, and the ticket has been granted again since',
   'prerequisite-failed':
-    'a member runs booth or a release before 8a2e4991, which keeps no record of copies; upgrade all members',
+    'a member runs booth or a release before 0.2.0, which keeps no record of copies; upgrade all members',
   'invalid-argument':
     'the ticket must be automatic, and the site must be another one than its holder',
 };

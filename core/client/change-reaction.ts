@@ -178,7 +178,7 @@ const FORCE_ADVICE =
   'make sure that they have stopped, then repeat the grant with -F (geo: --force)';
 
 const withoutRoom = ({ ticket }: AskedChange): string =>
-  `grant of ticket "${ticket}" refused: the site holds as many tickets as its cluster can revoke within one lease; grant it to another site, or raise expire in booth.conf`;
+  `grant of ticket "${ticket}" refused: the site holds as many tickets as its cluster can revoke in time; grant it to another site, or raise expire in booth.conf`;
 
 const withoutJournal = ({ change, ticket }: AskedChange): string =>
   `${change} of ticket "${ticket}" failed: the site cannot write its journal, and neither votes nor renews until it can; free disk space in its state directory, or see the reason in the log of its daemon`;

@@ -20,7 +20,7 @@ export interface FreshReport {
   readonly answeredEpochMs: number;
   /** Records of its history that name the users who requested changes, if `historyFrom` was given. */
   readonly records: readonly HistoryRecord[];
-  /** A `SiteAccess`, not checked yet; absent: the member has no HTTPS, or runs a release before 8a2e4991. */
+  /** A `SiteAccess`, not checked yet; absent: the member has no HTTPS, or runs a release before 0.1.0-third. */
   readonly access?: unknown;
 }
 
@@ -123,5 +123,5 @@ function refusalOf(
   }
   return result === 'failed'
     ? problem('report-not-ready', `${text} has just started and has no report yet`)
-    : problem('report-none', `${text} runs release 213be57, which gives no reports`);
+    : problem('report-none', `${text} runs release 0.1.0, which gives no reports`);
 }

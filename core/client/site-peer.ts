@@ -58,6 +58,6 @@ export async function askAccess(
   if (!answer.ok) return answer;
   const { access } = answer.value;
   if (Check(SiteAccess, access)) return ok(access);
-  const message = `${member.address.text} has no HTTPS, or runs a release before 8a2e4991; run this command on the node that has that address`;
+  const message = `${member.address.text} has no HTTPS, or runs a release before 0.2.0; run this command on the node that has that address`;
   return err(problem('api-off', message));
 }

@@ -72,7 +72,7 @@ export const stateFiles = {
   'operations/': file('unneeded', 'running agents, for the guard and the next daemon', 'created again'),
   'cluster-report.json': file('text', 'state of the cluster for `geo status`', 'created again'),
   'api.sock': file('unneeded', 'socket for the commands on this host', 'created again'),
-  'cib.sock': file('unneeded', 'link to `api.sock`, for the `geo` of the first release', 'created again'),
+  'cib.sock': file('unneeded', 'link to `api.sock`, for the `geo` of 0.1.0', 'created again'),
   'guard.sock': file('unneeded', 'socket of the guard', 'created again'),
   'host.sock': file('unneeded', 'socket by which the daemon takes over from `geo host serve`', 'created again'),
   '.*.tmp': file('secret', 'the next version of any other file, while it is written', 'no effect'),

@@ -74,7 +74,7 @@ export function seatToken(epochMs: number, random: string): string {
   return `${secs.padStart(8, '0')}${random.slice(8, 14)}8${random.slice(15)}`;
 }
 
-/** Releases before 8a2e4991 have made random tokens, whose age is unknown. */
+/** Releases before 0.1.0-third have made random tokens, whose age is unknown. */
 const isEarlier = (token: string, than: string): boolean =>
   [token, than].every((one) => one[14] === '8') && token < than;
 

@@ -163,7 +163,7 @@ async function conclude(run: Run, { options, failure, logs }: Ending): Promise<n
 function closing({ measured }: Run): string {
   const rows = [
     ['first grant', measured['grantMs']],
-    ['failover, from the expired lease to the page', measured['failoverBeyondLeaseMs']],
+    ['failover, from the end of the promises to the page', measured['failoverBeyondLeaseMs']],
     ['move, from the revoke to the page', measured['moveMs']],
     ['  downtime of the page during the move', measured['moveOutageMs']],
   ] as const;

@@ -11,7 +11,7 @@ export function introduction(ring: DemoRing): string {
     row(first.title, first.address, pageUrl(ring, first)),
     row(second.title, second.address, pageUrl(ring, second)),
     row(arbitrator.title, arbitrator.address, 'only votes'),
-    `\n  ticket ${ticket}: lease ${String(timings.expireSecs)} s, renewed every ${String(timings.renewalSecs)} s\n`,
+    `\n  ticket ${ticket}: expire ${String(timings.expireSecs)} s, renewed every ${String(timings.renewalSecs)} s\n`,
     `  UDP and TCP port ${String(ring.port)}, messages authenticated with a shared key\n`,
     `  all files are in ${ring.folder}`,
   ].join('');

@@ -38,7 +38,7 @@ export interface StepResult {
   readonly detail: string;
 }
 
-const lease = `${String(timings.expireSecs)} s`;
+const expire = `${String(timings.expireSecs)} s`;
 /** A member without state does not vote until any promise it may have forgotten has expired. */
 const VOTING_MS = timings.expireSecs * 1010 + 10_000;
 const PAGE_MS = 10_000;
@@ -57,7 +57,7 @@ export const steps: readonly Step[] = [
   {
     name: 'grant',
     title: `Grant ${ticket} at site 1`,
-    why: `The first grant is made by an operator, and two of the three members must agree. Site 1 then holds the ticket for ${lease} at a time, and renews it every ${String(timings.renewalSecs)} s.`,
+    why: `The first grant is made by an operator, and two of the three members must agree. They promise to support no other site for ${expire}, and site 1 renews the ticket every ${String(timings.renewalSecs)} s.`,
     run: grantAtSite1,
   },
   {
@@ -75,7 +75,7 @@ export const steps: readonly Step[] = [
   {
     name: 'failover',
     title: 'Site 2 takes over',
-    why: 'The other members cannot know whether site 1 is dead or only unreachable. They wait until its lease has expired: by then, a running site 1 would have stopped its web page.',
+    why: 'The other members cannot know whether site 1 is dead or only unreachable. They wait until their promises have ended: by then, a running site 1 would have stopped its web page.',
     run: failOver,
   },
   {
@@ -170,7 +170,7 @@ async function killSite1(scene: Scene): Promise<string> {
   scene.leaseEndsAt = promiseEndsAt(ring.members['site-2']);
   const leftMs = Math.round(scene.leaseEndsAt - performance.now());
   scene.measured['leaseLeftAtKillMs'] = leftMs;
-  return `killed ${String(killed.length)} processes, the page is down; the lease of site 1 expires in ${seconds(leftMs)}`;
+  return `killed ${String(killed.length)} processes, the page is down; the promises to site 1 end in ${seconds(leftMs)}`;
 }
 
 async function failOver(scene: Scene): Promise<string> {
@@ -178,8 +178,8 @@ async function failOver(scene: Scene): Promise<string> {
   const leftMs = (): number => leaseEndsAt - performance.now();
   narrator.waitFor(() =>
     leftMs() > 0
-      ? `no site may take the ticket yet: the lease of site 1 expires in ${seconds(leftMs())}`
-      : 'the lease has expired, site 2 asks for votes',
+      ? `no site may take the ticket yet: the promises to site 1 end in ${seconds(leftMs())}`
+      : 'the promises have ended, site 2 asks for votes',
   );
   const timeoutMs = Math.max(0, leftMs()) + FAILOVER_MS;
   await waitUntil('the page of site 2', () => pages.isUp('site-2'), { timeoutMs, everyMs: 10 });
@@ -188,11 +188,11 @@ async function failOver(scene: Scene): Promise<string> {
   measured['failoverBeyondLeaseMs'] = beyondMs;
   measured['outageMs'] = Math.round(upAt - (pages.downSince('site-1') ?? upAt));
   if (beyondMs < 0) {
-    throw new Error(`site 2 served the page ${String(-beyondMs)} ms before the lease expired`);
+    throw new Error(`site 2 served the page ${String(-beyondMs)} ms before the promises ended`);
   }
   await untilHeldBy(scene, 'site-2', ['site-2', 'arbitrator']);
   await showStatus(scene, 'site-2');
-  return `site 2 serves the page, ${seconds(beyondMs)} after the lease expired`;
+  return `site 2 serves the page, ${seconds(beyondMs)} after the promises ended`;
 }
 
 async function rejoin(scene: Scene): Promise<string> {

@@ -7,7 +7,7 @@ export const EXCEPTIONS = {
   'manual-ticket': 'The ticket is manual, so the operator decides where it runs.',
   'false-messages': 'A member, or somebody who can send in its name, sent false messages.',
   'booth-member':
-    'A member runs booth or a release before 8a2e4991, which does not declare its stops.',
+    'A member runs booth or a release before 0.2.0, which does not declare its stops.',
   'unguarded-host':
     'The daemon and the guard of an embedded site without a watchdog are both dead or hung.',
   'suspended-machine':

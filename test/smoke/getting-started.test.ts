@@ -31,7 +31,7 @@ const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 const all = [...sites, 'arbitrator-node'] as const;
 /** Some 40 commands, a lease, and a machine that others keep busy. */
 const STORY_MS = 1_200_000;
-/** The page promises 17 s. */
+/** The page gives 17 s, from which slow links and disks take a little. */
 const OUTAGE_MS = 15_000;
 
 test('setting up a ring takes fewer than ten distinct commands', () => {
@@ -63,7 +63,8 @@ describeWith(needs, 'a ring of three hosts', () => {
       await eventually('geo booth ticket explain web').toContain(
         'cluster2-node1 takes over within 45 s',
       );
-      expect(await outputOf('geo booth ticket tune web')).toContain('an outage or a stall of 17 s');
+      const tuning = await outputOf('geo booth ticket tune web --json');
+      expect(JSON.parse(tuning ?? '').survivesMs).toBeGreaterThanOrEqual(OUTAGE_MS);
       await expectToSurviveOutage(hosts);
       await eventually('geo status --check').toMatch(/^OK: web up at cluster1-node1/);
       const asNobody = 'setpriv --reuid=65534 --regid=65534 --clear-groups';

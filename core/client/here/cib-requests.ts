@@ -210,7 +210,7 @@ export const readRunningCluster = (stateDir: string): Promise<Told<SeenCluster>>
 export const readRunningCib = (stateDir: string): Promise<Told<ShownCib>> =>
   askToShow(stateDir, 'show', (answer) => (answer?.kind === 'shown' ? answer : null));
 
-/** A daemon of release 213be57 refuses the request. */
+/** A daemon of release 0.1.0-first refuses the request. */
 async function askToShow<T>(
   stateDir: string,
   kind: 'look' | 'show',

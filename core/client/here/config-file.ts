@@ -36,7 +36,7 @@ export const localConfigPath = (path: string): string =>
   `${path.replace(/(?<=[^/])\.[^./]*$/, '')}.local.conf`;
 
 /**
- * `NAME.defaults` has what `geo booth setup` has chosen for a new ring, and the name that `geo apply` has given. It is a file of its own, because a release before 8a2e4991
+ * `NAME.defaults` has what `geo booth setup` has chosen for a new ring, and the name that `geo apply` has given. It is a file of its own, because a release before 0.1.0-third
  * does not start with a setting that it does not know in `NAME.local.conf`.
  */
 export const defaultsPath = (path: string): string =>

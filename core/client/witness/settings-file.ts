@@ -1,6 +1,6 @@
 /**
  * Reads and writes `NAME.witness` beside booth.conf, which has one profile for each witness, named by its address. It is a
- * file of its own because it contains secrets, and because releases before 8a2e4991 refuse unknown keys in `NAME.local.conf`.
+ * file of its own because it contains secrets, and because releases before 0.1.0-third refuse unknown keys in `NAME.local.conf`.
  */
 import { join, parse } from 'node:path';
 import { unicodeText } from '../../base/file-text.ts';

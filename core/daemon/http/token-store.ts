@@ -140,7 +140,7 @@ function tokenStore(
       const replace = (by: (one: TokenRecord) => TokenRecord): void => {
         tokens = tokens.map((one) => (one.id === id ? by(one) : one));
       };
-      // Without rights, release 213be57 does not accept it either.
+      // Without rights, release 0.1.0-first does not accept it either.
       replace((one) => ({ ...one, rights: [], isUsed: true }));
       const written = await write();
       if (!written.ok) replace((one) => before ?? one);

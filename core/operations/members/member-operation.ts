@@ -124,7 +124,7 @@ async function awaitStart(
 
 /** If the new member cannot be asked, it votes once the time has run out. */
 function awaitVote(host: string, limitMs: number, { context, signal }: Change): Promise<boolean> {
-  const why = 'the holder needs its vote, and a new member abstains for one lease';
+  const why = 'the holder needs its vote, and a new member abstains at first';
   context.inform(`waiting for ${host}, for up to ${spanText(limitMs)}: ${why}`);
   context.waitFor(`the vote of ${host}`, limitMs);
   return pollUntil(context, { limitMs, signal }, async () => {
@@ -173,7 +173,7 @@ async function awaitEnd(
     const names = waitsFor.map(({ address }) => address).join(', ');
     const duration = `usually within ${spanText(leaseMs)}; waiting for up to ${spanText(limitMs)}`;
     if (told === null)
-      context.inform(`the change ends when the earlier leases have expired, ${duration}`);
+      context.inform(`the change ends when the earlier promises have expired, ${duration}`);
     if (names !== told)
       for (const { address, why } of waitsFor) context.inform(`waiting for ${address}: ${why}`);
     context.waitFor(names, leftMs);

@@ -70,7 +70,7 @@ groups:
           summary: 'A site holds a ticket without a quorum: {{ $labels.state }}'
           description: 'There is no failover, and a lost site that returns may start the service too. On {{ $labels.instance }}, "geo status" says how this ends.'
 
-      # A manual ticket is never protected, and releases before 8a2e4991 export no level. NoStandbySite watches those instead.
+      # A manual ticket is never protected, and releases before 0.1.0-third export no level. NoStandbySite watches those instead.
       - alert: TicketUnprotected
         expr: |
           geobooth_ticket_level{level="unprotected"}

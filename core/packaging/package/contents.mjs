@@ -86,7 +86,7 @@ export function contents({ dist, runtime, run, format, texts }) {
 /** The packaged unit of a ring prepares itself for an arbitrator. The RPM also has the unit of booth's arbitrator. */
 function unitsOf(name, text, { dist, isDeb }) {
   if (name !== 'booth@.service') return [[name, text]];
-  // The tests also pack release 213be57, which lacks this program.
+  // The tests also pack release 0.1.0-first, which lacks this program.
   const prepare = existsSync(join(dist, 'geobooth-unit'))
     ? `ExecStartPre=+${HOME}/geobooth-unit %n %i\n`
     : '';

@@ -126,7 +126,7 @@ const table = {
     value: { kind: 'span', minMs: 1, defaultMs: 600_000 },
     repeated: 'replaces',
     inDefaults: 'inherited',
-    help: 'the lease: how long a site may hold the ticket without renewing it',
+    help: 'how long after a renewal no other site may take the ticket; the lease of the holder is 15.5 % shorter',
   },
   timeout: {
     scope: 'ticket',
@@ -165,7 +165,7 @@ const table = {
     value: { kind: 'span', minMs: 0, defaultMs: null },
     repeated: 'replaces',
     inDefaults: 'ignored',
-    help: 'how long another site waits after the lease of a silent holder before it starts the resources; by default the time that the holder needs beyond the lease to stop them; there is no wait after a confirmed stop',
+    help: 'how long another site waits after the promises to a silent holder before it starts the resources; by default the time that the holder needs beyond the lease to stop them; there is no wait after a confirmed stop',
   },
   'before-acquire-handler': {
     scope: 'ticket',

@@ -48,8 +48,7 @@ export function noteRevokes(member: Member, count: number, tookMs: number): numb
   return costMs;
 }
 
-const TOO_SLOW =
-  'its cluster cannot revoke more within one lease; to hold more, raise expire in booth.conf';
+const TOO_SLOW = 'its cluster cannot revoke more in time; to hold more, raise expire in booth.conf';
 
 /**
  * Warns of more tickets than the site can hold, and also of fewer, if another site may take some of them over before their

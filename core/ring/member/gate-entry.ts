@@ -58,7 +58,7 @@ function readDeclaration(value: JsonValue): Declaration | null {
 }
 
 /**
- * The gate of an entry that 213be57 or 0eebd09a has written. These knew no declarations, only the last promise, and until
+ * The gate of an entry that 0.1.0-first or 0.1.0-second has written. These knew no declarations, only the last promise, and until
  * when the holder before it might be stopping.
  */
 export function gateOfRelease(

@@ -71,7 +71,7 @@ function manualStatement(
     : [];
 }
 
-/** A vote or an ack also says in its own fields what releases before 8a2e4991 expect there. */
+/** A vote or an ack also says in its own fields what releases before 0.1.0-third expect there. */
 export function withFieldsForReleases(
   { member, slot }: { readonly member: Member; readonly slot: TicketSlot },
   [to]: readonly MemberId[],

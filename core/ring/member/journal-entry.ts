@@ -22,7 +22,7 @@ import { readSole, writeSole } from './sole-entry.ts';
 
 /**
  * The first entry of each run of the daemon: instants in later entries count from this boot. `start` counts the
- * runs, and `lists` says whom this member counts on; an entry without them was written by release 213be57, which ignores
+ * runs, and `lists` says whom this member counts on; an entry without them was written by release 0.1.0-first, which ignores
  * fields that it does not know here, but no unknown entry.
  */
 export const bootEntry = (
@@ -55,10 +55,10 @@ export const ticketEntry = (ticket: string, record: DurableTicket): JournalEntry
   ...writeSole(record),
   ...(record.floor === undefined ? {} : { floor: { ...record.floor } }),
   ...(record.copies === undefined ? {} : { copies: { ...record.copies } }),
-  // Releases before 8a2e4991 ignore the gate, and refuse an entry without this field.
+  // Releases before 0.1.0-third ignore the gate, and refuse an entry without this field.
   drainUntil: null,
   abstainUntil: record.abstainUntil,
-  // Release 213be57 does not read this field: there a frozen ticket abstains, and then takes part.
+  // Release 0.1.0-first does not read this field: there a frozen ticket abstains, and then takes part.
   ...(record.frozen === null ? {} : { frozen: { ...record.frozen } }),
   ...(record.isManual ? { isManual: true } : {}),
   ...(record.isUnconfirmed ? { isUnconfirmed: true } : {}),
@@ -75,9 +75,9 @@ export interface Remembered {
   readonly tickets: ReadonlyMap<string, DurableTicket>;
   /** All entries were written since this host booted. */
   readonly isSameBoot: boolean;
-  /** Number of the last start; 0: unknown, from release 213be57. */
+  /** Number of the last start; 0: unknown, from release 0.1.0-first. */
   readonly lastStart: number;
-  /** Whom this member counted on; null: unknown, from release 213be57. */
+  /** Whom this member counted on; null: unknown, from release 0.1.0-first. */
   readonly lists: MemberLists | null;
 }
 
@@ -215,7 +215,7 @@ function readLease(value: JsonValue): Lease | null {
   const [term, until] = [numberOf(fields?.['term']), numberOf(fields?.['until'])];
   if (term === null || until === null) return null;
   const stopAt = numberOf(fields?.['stopAt']);
-  // Releases before 8a2e4991 stored neither field. An unknown stop time is unbounded until the cluster has been read.
+  // Releases before 0.1.0-third stored neither field. An unknown stop time is unbounded until the cluster has been read.
   const since = numberOf(fields?.['since']) ?? term;
   const stopMs = readSpan(fields?.['stopMs']) ?? Infinity;
   const lease = { term, since, stopMs, until: instantOf(until) };

@@ -182,7 +182,7 @@ const inverted = (digest: number): number => ~digest >>> 0 || 1;
 
 /**
  * The sender knows every list that this member counts on: it needs a quorum of each, or has seen the end of the change.
- * Members that show nothing, as those of release 213be57, cannot be judged.
+ * Members that show nothing, as those of release 0.1.0-first, cannot be judged.
  */
 export function knowsLists(counted: Counted, senderInfo: SenderInfo | null): boolean {
   const { digests, formerDigest, isOnWayBack } = counted;

@@ -68,7 +68,7 @@ export interface Recollection {
   readonly provenTickets?: ReadonlySet<string>;
   /** Number of the last start that the journal remembers; 0: none. */
   readonly lastStart: number;
-  /** Whom this member counted on; null: not known, from release 213be57 or without a journal. */
+  /** Whom this member counted on; null: not known, from release 0.1.0-first or without a journal. */
   readonly lists: MemberLists | null;
   /** The state of the tickets in the cluster; null: it could not be read. */
   readonly cluster: ReadonlyMap<string, ClusterTicket> | null;

@@ -21,9 +21,9 @@ export interface Peer {
   readonly freshness: FreshnessMemory;
   /** Its last authentic packet carried the mark of geobooth, so it keeps R1 and R2. */
   isMarked: boolean;
-  /** Its last ack had no handover block: it runs booth or a release before 8a2e4991, which never pause a failover. */
+  /** Its last ack had no handover block: it runs booth or a release before 0.1.0-third, which never pause a failover. */
   ignoresDeclarations: boolean;
-  /** Its last ack shows that it keeps no record of copies: it runs booth or a release before 8a2e4991. */
+  /** Its last ack shows that it keeps no record of copies: it runs booth or a release before 0.1.0-third. */
   ignoresCopies: boolean;
   /** Its last ack shows that it runs booth or a release before 0.4.0. */
   ignoresFloors: boolean;
@@ -37,7 +37,7 @@ export interface Peer {
   aheadMs: number;
   /** Its last authentic packet was signed with the present key; counts while a new one is rolled out. */
   hasNewKey: boolean;
-  /** What it has shown last; null: nothing, as booth and release 213be57. */
+  /** What it has shown last; null: nothing, as booth and release 0.1.0-first. */
   senderInfo: SenderInfo | null;
   /** null: not read yet, because the ring has no key or the peer runs booth. */
   clock: PeerClock | null;

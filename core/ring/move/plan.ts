@@ -184,7 +184,7 @@ function obstaclesAtHome(
     found.push({ code: 'holder-changed', message });
   }
   if (from.kind === 'silent') {
-    const message = `${order.from} does not answer and cannot be asked to stop its resources (${from.reason}); if it is down, another site takes the ticket when the lease expires`;
+    const message = `${order.from} does not answer and cannot be asked to stop its resources (${from.reason}); if it is down, another site takes the ticket over`;
     found.push({ code: 'holder-silent', message });
   }
   const rival = [{ address: order.to, seen: to }, ...others].find(({ seen }) =>

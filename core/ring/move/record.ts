@@ -63,7 +63,7 @@ export function readRecord(value: unknown): MoveRecord | null {
     isRevokes(revokes) &&
     isListOf(expected, isText) &&
     isOrNull(reason, 'string');
-  // Builds before 213be57 had no standby.
+  // Builds before the first release had no standby.
   const isInStandby = value['isInStandby'] === true;
   const handsOver = value['handsOver'] === true;
   return isWhole

@@ -68,7 +68,7 @@ function missingText(
   formerDigest: number | null,
 ): string {
   if (lastReceivedEpochMs === 0) return 'it does not answer';
-  if (senderInfo === null) return 'it cannot show its list: it runs booth or geobooth 213be57';
+  if (senderInfo === null) return 'it cannot show its list: it runs booth or geobooth 0.1.0';
   const isFollowing =
     senderInfo.list === digest ||
     (senderInfo.otherList === digest && senderInfo.list !== formerDigest);

@@ -93,7 +93,7 @@ export const membersWithoutRecord = (
         .filter(({ ignoresCopies }) => ignoresCopies)
         .map(({ member: { address } }) => ({
           code: 'record-unsupported',
-          message: `${address.text} runs booth or a release before 8a2e4991, so the ring can accept neither a promotion nor the loss of a standby; upgrade that member`,
+          message: `${address.text} runs booth or a release before 0.2.0, so the ring can accept neither a promotion nor the loss of a standby; upgrade that member`,
         }));
 
 const mayHaveKeeper = (

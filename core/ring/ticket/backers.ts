@@ -8,7 +8,7 @@ import { leaseEnd, valuesOfRound } from './lease-times.ts';
 import type { ResultCode } from '../wire/message.ts';
 import { type Turn, change } from './turn.ts';
 
-/** In an answer to STATUS. Booth and release 213be57 do not look at the result there. */
+/** In an answer to STATUS. Booth and release 0.1.0-first do not look at the result there. */
 export const BACKING: ResultCode = 'sync-success';
 
 /** Notes until when the members that have acked the present round are bound to this leader, by its own clock. */

@@ -74,6 +74,6 @@ export function copyObjection(
     : 'too many members are silent or have lost their journals to know whether the copy of the data at this site is current';
 }
 
-/** A candidate of a release before 8a2e4991 would not notice that it is behind, so the voter has to refuse. */
+/** A candidate of a release before 0.1.0-third would not notice that it is behind, so the voter has to refuse. */
 export const isUnawareAndBehind = ({ state }: Turn, { from, handover }: PeerMessage): boolean =>
   handover.copies === undefined && isBehind(state.copies, from);

@@ -169,7 +169,7 @@ function verdictOn(
   { self, isInformed }: { readonly self: MemberId; readonly isInformed: boolean },
 ): 'cleared' | 'rivals' | null {
   const { statements, copies, servedEpochS } = handover;
-  // booth, and releases before 8a2e4991, show only whether they hold the ticket now.
+  // booth, and releases before 0.1.0-third, show only whether they hold the ticket now.
   if (copies === undefined)
     return command !== 'my-index' ? null : leader === from ? 'rivals' : 'cleared';
   const own = statements.find(({ site }) => site === from);

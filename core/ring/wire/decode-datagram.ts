@@ -152,7 +152,7 @@ function readRingMessage(bytes: Uint8Array, header: Header): Result<RingMessage,
   });
 }
 
-/** A digest is never 0, so zeros come from release 213be57. */
+/** A digest is never 0, so zeros come from release 0.1.0-first. */
 function readSenderInfo(bytes: Uint8Array): SenderInfo | null {
   const view = viewOf(bytes);
   const list = view.getUint32(SHOWN.list);

@@ -46,7 +46,7 @@ export interface AttributeFields {
   readonly value: string;
 }
 
-/** No geo attribute may have a colon in its name, so a release before 8a2e4991 refuses the last three. */
+/** No geo attribute may have a colon in its name, so a release before 0.1.0-third refuses the last three. */
 const NAMES = {
   'move-standby': 'standby',
   'name-user': 'geobooth-asked-for',

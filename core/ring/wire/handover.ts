@@ -1,6 +1,6 @@
 /**
  * The block that geobooth members append to their messages: what the sender knows about where the service of the ticket
- * may still run (`ticket/gate.ts`). booth and releases before 8a2e4991 ignore everything after the ticket payload.
+ * may still run (`ticket/gate.ts`). booth and releases before 0.1.0-third ignore everything after the ticket payload.
  */
 import { type MemberId, memberIdOf } from '../../base/address.ts';
 import { STATEMENTS_MAX, TICKET_MESSAGE_BYTES, viewOf } from './byte-layout.ts';
@@ -9,7 +9,7 @@ import { FLOOR_BYTES, readFloor, writeFloor, type Floor } from './floor.ts';
 
 /**
  * What a site says of its service. `stuck`: a stop has failed or is overdue. `unknown`: the site has not read its cluster
- * yet. `assumed`: the site declares nothing, because it runs booth or a release before 8a2e4991.
+ * yet. `assumed`: the site declares nothing, because it runs booth or a release before 0.1.0-third.
  */
 export type ServiceState = (typeof STATES)[number];
 
@@ -41,7 +41,7 @@ export interface Handover {
   readonly unnamedLeftMs: number | null;
   /** False: the sender may have forgotten a statement. */
   readonly isSure: boolean;
-  /** null: the sender knows no record. Absent: it runs a release before 8a2e4991, which keeps none. */
+  /** null: the sender knows no record. Absent: it runs a release before 0.1.0-third, which keeps none. */
   readonly copies?: Copies | null;
   /** When the sender last ran the service, in seconds since 1970; 0: never. Sent only while a site holds the ticket without a lease. */
   readonly servedEpochS?: number;

@@ -86,7 +86,7 @@ export interface RingMessage {
   readonly leaseUnit: LeaseUnit | null;
   /** null: the sender does not run this release, or the ticket's name leaves no room for it. */
   readonly senderInfo: SenderInfo | null;
-  /** Absent: the ticket is manual, or the sender or the receiver runs booth, or the sender runs a release before 8a2e4991. */
+  /** Absent: the ticket is manual, or the sender or the receiver runs booth, or the sender runs a release before 0.1.0-third. */
   readonly handover?: Handover | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Translates between the handover block and the messages of members that have none: booth, release 213be57, and release
- * 0eebd09a. The last one reports stops and waits in fields that votes and acks do not need otherwise.
+ * Translates between the handover block and the messages of members that have none: booth, release 0.1.0-first, and release
+ * 0.1.0-second. The last one reports stops and waits in fields that votes and acks do not need otherwise.
  */
 import type { MemberId } from '../../base/address.ts';
 import type { Handover, Statement } from './handover.ts';
@@ -12,7 +12,7 @@ type Fields = Pick<RingMessage, 'command' | 'request' | 'reason' | 'leader' | 't
 
 /** The peer, and what a member takes for granted about a site that declares nothing. */
 export interface Assumptions {
-  /** The peer runs 0eebd09a or a later release. */
+  /** The peer runs 0.1.0-second or a later release. */
   readonly reportsStops: boolean;
   readonly expireMs: number;
   readonly timeoutMs: number;
@@ -64,7 +64,7 @@ function impliedStatement(
   return stops && { ...lease, ...stops };
 }
 
-/** What an ack of 0eebd09a says. That release numbers nothing, so its ack counts as newer than what is known. */
+/** What an ack of 0.1.0-second says. That release numbers nothing, so its ack counts as newer than what is known. */
 function reportedStops(
   { reason, validForMs }: Received,
   known: Statement | undefined,

@@ -1,5 +1,5 @@
 /**
- * Release 213be57 asked an embedded cluster over a socket of its own. Its `geo` finds the HTTP socket there now, and says
+ * Release 0.1.0-first asked an embedded cluster over a socket of its own. Its `geo` finds the HTTP socket there now, and says
  * that the daemon is another release, where it would otherwise wait for a lock and then blame another `geo`.
  */
 import { rm, symlink } from 'node:fs/promises';

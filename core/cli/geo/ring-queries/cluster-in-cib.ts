@@ -31,7 +31,7 @@ import type { ClusterState } from './shown-status.ts';
 import { statePath } from '../../../host/state-files.ts';
 import { readText } from '../../../host/owned-files.ts';
 
-/** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of release 213be57. */
+/** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of release 0.1.0-first. */
 export async function readEmbeddedCib(
   stateDir: string,
   file: Stats,

@@ -65,7 +65,7 @@ export interface ShownStatus {
   readonly ring: ShownRing | null;
   /** null: this host has no cluster, or its state is unreadable. */
   readonly cluster: ClusterState | null;
-  /** null: the daemon did not answer over HTTP, or is release 213be57. */
+  /** null: the daemon did not answer over HTTP, or is release 0.1.0-first. */
   readonly readiness: Readiness | null;
   /** Present: this host is not a member, as these members have said over HTTPS. */
   readonly unlistedBy?: readonly string[];
