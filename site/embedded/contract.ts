@@ -144,7 +144,7 @@ export type GuardWord =
 /** The stop of one resource. */
 export interface GuardStop extends AgentOperation {
   /**
-   * Runs first; the stop follows whatever its result. It is no entry of the list, because a guard of a release before 8a2e4991, which
+   * Runs first; the stop follows whatever its result. It is no entry of the list, because a guard of a release before 0.1.0-third, which
    * ignores this field, would fence the host if it failed.
    */
   readonly demote?: AgentOperation;

@@ -93,7 +93,7 @@ export const kindsOf = async ({ program }: Call): Promise<readonly DataOperation
 
 /** Options that select a ring. */
 export const ringFlags: readonly FlagName[] = ['--name', '--config'];
-/** Options that name the site of a ticket as well as a word does: `--to` of release 213be57, `-s` of booth. */
+/** Options that name the site of a ticket as well as a word does: `--to` of release 0.1.0-first, `-s` of booth. */
 export const siteFlags: readonly FlagName[] = ['--to', '-s'];
 /** Options that select a CIB. */
 export const cibFlags: readonly FlagName[] = ['-f', '--state-dir', '--config', '--name'];

@@ -29,7 +29,7 @@ export const serviceEvents = [
   'quorum-restored',
 ] as const;
 
-/** Events that release 213be57 does not know. */
+/** Events that release 0.1.0-first does not know. */
 const laterEvents = [...memberEvents, ...serviceEvents, 'drill'] as const;
 type LaterEvent = (typeof laterEvents)[number];
 const laterEventOf = (name: unknown): LaterEvent | null =>
@@ -117,7 +117,7 @@ export function memberDrafts(
 }
 
 /**
- * A record as it is stored and sent. Release 213be57 takes a history with an event that it does not know for damaged, so
+ * A record as it is stored and sent. Release 0.1.0-first takes a history with an event that it does not know for damaged, so
  * a later event is written as a `gap`, and `about` has its name. Release 0.6.0 shows a name that it does not know as
  * missing records, so `change` and `access` are written as `reloaded`, and recognised by their fields.
  */
@@ -150,7 +150,7 @@ export const FREEZE = 'freeze';
 
 /**
  * Whether the record says that its member froze the ticket, or that an operator cleared that; null:
- * neither. It is written as a loss that failed, which nothing else is: release 213be57 takes a
+ * neither. It is written as a loss that failed, which nothing else is: release 0.1.0-first takes a
  * history with an event that it does not know for damaged.
  */
 export function freezeIn({ event, outcome, by }: HistoryDraft): 'frozen' | 'unfrozen' | null {

@@ -150,7 +150,7 @@ function whyNotYielding(
   facts: SiteFacts,
 ): string | null {
   if (site.member.role !== 'site' || !wouldStand(site, facts)) return null;
-  if (site.report?.takeovers === undefined) return 'it runs a release before 8a2e4991';
+  if (site.report?.takeovers === undefined) return 'it runs a release before 0.2.0';
   const addresses = ready.map(({ address }) => address);
   const isCutOff = addresses.every((one) => contactIn(site.report, one)?.isAnswering === false);
   return isCutOff && wouldBeElected(site, facts)
@@ -180,7 +180,7 @@ function wouldAnswer(voter: SeenMember, site: SeenMember, facts: SiteFacts): boo
   return isReached && isKnown && contact?.isOutsider !== true;
 }
 
-/** Members of releases before 8a2e4991, and booth, do not say whether they would vote. */
+/** Members of releases before 0.1.0-third, and booth, do not say whether they would vote. */
 function supportsTakeover({ report }: SeenMember, ticket: string): boolean {
   if (report?.takeovers !== undefined) return report.takeovers[ticket]?.wouldVote === true;
   const obstacles = ticketIn(report, ticket)?.obstacles ?? [];

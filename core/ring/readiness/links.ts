@@ -13,7 +13,7 @@ export function linkState(one: SeenMember, other: SeenMember): 'up' | 'down' | '
   return ends.includes(true) ? 'up' : 'unknown';
 }
 
-/** null: this is not known here, as `from` is silent, or runs booth or release 213be57. */
+/** null: this is not known here, as `from` is silent, or runs booth or release 0.1.0-first. */
 function reaches(from: SeenMember, to: SeenMember): boolean | null {
   if (from.isSelf) return to.isAssumed ? null : to.isThere;
   if (!from.isThere || from.latest?.problem !== null) return null;

@@ -26,7 +26,7 @@ export const FailoverOutlook = Type.Object(
   },
   {
     description:
-      'what would happen if the holder died now; absent: the member runs a release before 8a2e4991',
+      'what would happen if the holder died now; absent: the member runs a release before 0.2.0',
   },
 );
 

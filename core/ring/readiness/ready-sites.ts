@@ -28,7 +28,7 @@ export const otherSites = ({ ring, holder }: SiteFacts): readonly SeenMember[] =
 export const sitesThatCanRun = (facts: SiteFacts): readonly SeenMember[] =>
   otherSites(facts).filter((site) => canRun(site, facts));
 
-/** Booth and release 213be57 give no reports. Such a site counts as ready while it is reachable. */
+/** Booth and release 0.1.0-first give no reports. Such a site counts as ready while it is reachable. */
 export const cannotReport = ({ isGeobooth, latest }: SeenMember): boolean =>
   !isGeobooth || latest?.problem?.code === 'report-none';
 

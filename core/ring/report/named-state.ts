@@ -333,7 +333,7 @@ export const troubles = {
   'cluster-full': {
     severity: 'warning',
     means:
-      'the site holds as many tickets as its cluster can revoke within one lease: an operator cannot grant it more',
+      'the site holds as many tickets as its cluster can revoke in time: an operator cannot grant it more',
   },
   'cluster-slow': { severity: 'warning', means: 'the cluster takes too long to report its state' },
   'cluster-unseen': { severity: 'warning', means: 'the cluster does not report its state' },

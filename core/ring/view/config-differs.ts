@@ -41,7 +41,7 @@ export function configFindings(
   return [finding('config-differs', sender, message, `${fetch}geo booth sync --activate`)];
 }
 
-/** Members of release 213be57 do not number their versions. */
+/** Members of release 0.1.0-first do not number their versions. */
 const revisionOf = ({ config }: Version): number => config.revision ?? 0;
 
 function withoutNewest(versions: readonly Version[]): string {

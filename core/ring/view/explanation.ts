@@ -119,7 +119,7 @@ export const Verdict = Type.Object(
       description: 'one line without the name of the ticket: state, cause, and who would take over',
     }),
   },
-  { description: 'absent: the member runs release 213be57' },
+  { description: 'absent: the member runs release 0.1.0' },
 );
 export type Verdict = Static<typeof Verdict>;
 

@@ -192,7 +192,7 @@ function witnessEntry(
   return { text, weight: isThere ? 'good' : 'error' };
 }
 
-/** A member that has just died differs from a living one only in this; null: from a daemon of release 213be57. */
+/** A member that has just died differs from a living one only in this; null: from a daemon of release 0.1.0-first. */
 const heardAgoText = (heardAgoMs: number | null): string =>
   (heardAgoMs ?? 0) < 1000 ? 'answers' : `answered ${spanText(heardAgoMs ?? 0)} ago`;
 

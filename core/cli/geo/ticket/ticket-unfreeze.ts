@@ -31,7 +31,7 @@ export async function ticketUnfreeze(call: Call, terminal: Terminal): Promise<Ex
     printJson(terminal, { ticket, member: address.value, isFrozen: false });
   else
     terminal.err(
-      `${address.value} takes part in ticket "${ticket}" again after at most one lease; to see who holds it: geo booth ticket explain ${ticket}\n`,
+      `${address.value} takes part in ticket "${ticket}" again, after abstaining for at most the time in "expire"; to see who holds it: geo booth ticket explain ${ticket}\n`,
     );
   return exitCode.success;
 }
