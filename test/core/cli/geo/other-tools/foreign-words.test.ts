@@ -43,7 +43,7 @@ describe('a command of another tool is answered in one line, with the command to
     ['configure rsc_defaults a=b', 'resource defaults update a=b'],
     ['resource start web', 'resource enable web'],
     ['site ticket grant T', 'grant T'],
-    ['crm_ticket --ticket T -g', 'booth ticket grant T'],
+    ['crm_ticket --ticket T -g', 'grant T'],
     ['crm_resource --resource=web --ban -N alpha', 'resource ban web alpha'],
     ['crm_verify --xml-file x.xml', 'simulate --cib x.xml'],
     ['crm_mon -1', 'status'],
