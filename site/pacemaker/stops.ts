@@ -42,16 +42,10 @@ export function stopsIn(
   before: SeenStops | null,
   { now, phase }: { readonly now: Instant; readonly phase: TicketPhase },
 ): SeenStops | null {
-  const { resources, waitingFor, longestStopMs, isIdle = false, cannotStop, unreplicated } = report;
+  const { resources, waitingFor, longestStopMs } = report;
   if (longestStopMs === undefined) return null;
   const longestMs = longestStopMs === 0 ? 0 : longestStopMs + LATE_MS;
-  const calm = {
-    longestMs,
-    isIdle,
-    ...(cannotStop === undefined ? {} : { cannotStop }),
-    ...(unreplicated === undefined ? {} : { unreplicated }),
-    ...(report.isSiteInStandby === true ? { isSiteInStandby: true } : {}),
-  };
+  const calm = { longestMs, ...configuredStops(report) };
   const running = stillRunning(report, before);
   const isProbed = resources.every(({ state }) => state !== 'unknown');
   const firstUntil = before === null ? stoppedBy(longestMs, now) : before.unprobedUntil;
@@ -62,6 +56,18 @@ export function stopsIn(
     return { stops: calm, running, unprobedUntil };
   return { stops: whileStopping(calm, before?.stops, { report, now }), running, unprobedUntil };
 }
+
+const configuredStops = ({
+  isIdle = false,
+  cannotStop,
+  unreplicated,
+  isSiteInStandby,
+}: ClusterTicketReport): Omit<TicketStops, 'longestMs'> => ({
+  isIdle,
+  ...(cannotStop === undefined ? {} : { cannotStop }),
+  ...(unreplicated === undefined ? {} : { unreplicated }),
+  ...(isSiteInStandby === true ? { isSiteInStandby } : {}),
+});
 
 /** A resource that ran on a node has stopped only when that node says so, or is down. */
 function stillRunning(

@@ -11,6 +11,10 @@ import { clusterReports } from '../../../../site/io/cluster-report.ts';
 import { snapshotOfCib } from '../../../../site/pacemaker/snapshot.ts';
 import { stopsIn } from '../../../../site/pacemaker/stops.ts';
 import { cibDocument } from '../cib/cib-text.ts';
+import { assert } from '../../../../core/base/assert.ts';
+import { boot } from '../../../site/embedded/host.ts';
+import { openDesk } from '../../ring/member/desk.ts';
+import { ownObstacles } from '../../../../core/ring/report/own-obstacles.ts';
 
 const pairs = (kind: string, id: string, text = '') =>
   `<${kind} id="${id}">${text
@@ -28,7 +32,9 @@ interface Setup {
   readonly volume?: true;
 }
 
-function cibWith(
+const cibWith = (agent: string, setup?: Setup) => readCib(documentWith(agent, setup)).cib;
+
+function documentWith(
   agent: string,
   {
     parameters,
@@ -41,20 +47,18 @@ function cibWith(
   const [provider, type] = agent.split(':');
   const primitive = `<primitive id="data" class="ocf" provider="${provider}" type="${type}">${pairs('instance_attributes', 'p', parameters)}${pairs('meta_attributes', 'm', meta)}</primitive>`;
   const top = clone === null ? 'data' : 'top';
-  return readCib(
-    cibDocument({
-      resources:
-        (clone === null
-          ? primitive
-          : `<clone id="top">${primitive}${pairs('meta_attributes', 'c', clone)}</clone>`) +
-        (volume ? '<primitive id="fs" class="ocf" provider="heartbeat" type="Filesystem"/>' : ''),
-      constraints:
-        `<rsc_ticket id="t" ticket="db" rsc="${top}" ${tie}/>` +
-        (volume
-          ? `<rsc_ticket id="tf" ticket="db" rsc="fs"/><rsc_order id="o" first="fs" then="${top}"/>`
-          : ''),
-    }),
-  ).cib;
+  return cibDocument({
+    resources:
+      (clone === null
+        ? primitive
+        : `<clone id="top">${primitive}${pairs('meta_attributes', 'c', clone)}</clone>`) +
+      (volume ? '<primitive id="fs" class="ocf" provider="heartbeat" type="Filesystem"/>' : ''),
+    constraints:
+      `<rsc_ticket id="t" ticket="db" rsc="${top}" ${tie}/>` +
+      (volume
+        ? `<rsc_ticket id="tf" ticket="db" rsc="fs"/><rsc_order id="o" first="fs" then="${top}"/>`
+        : ''),
+  });
 }
 
 test.each<[string, Setup, 'nothing' | 'unknown' | 'no doubt']>([
@@ -99,15 +103,35 @@ test('the override of a resource of the ring file belongs in that file, because 
 });
 
 test('a Pacemaker site passes the reason on to its elections, and does not confirm what it cannot know', async () => {
-  const reportOf = async (agent: string) =>
-    (
-      await clusterReports(() => Promise.resolve(ok(snapshotOfCib(cibWith(agent), '', 1001))))([
-        'db',
-      ])
-    ).get('db')!;
+  const reportOf = async (agent: string) => {
+    const snapshot = ok(snapshotOfCib(cibWith(agent), '', 1001));
+    const report = (await clusterReports(() => Promise.resolve(snapshot))(['db'])).get('db');
+    assert(report !== undefined, 'the cluster was asked about the ticket');
+    return report;
+  };
   const stopsOf = async (agent: string) =>
     stopsIn(await reportOf(agent), null, { now: instantOf(0), phase: 'revoked' })?.stops;
   expect(await stopsOf('heartbeat:galera')).toHaveProperty('unreplicated');
   expect(await stopsOf('heartbeat:pgsqlms')).not.toHaveProperty('unreplicated');
   expect((await reportOf('heartbeat:pgsqlms')).warnings).toMatchObject([{ code: 'not-confirmed' }]);
+});
+
+test('an embedded site passes it on too, and its report refuses a move with codes that all releases know', () => {
+  const stops = boot(documentWith('heartbeat:mysql'), {}).state.reportedStops.byTicket.get('db');
+  assert(stops !== undefined, 'the cluster has reported its stops');
+  const { member, moment } = openDesk({});
+  const [slot] = member.tickets.values();
+  const [other] = member.peers.keys();
+  assert(slot !== undefined && other !== undefined, 'the ring has a ticket and another member');
+  member.stops.set(slot.config.name, stops);
+  const codesAfter = (id: typeof other) => {
+    slot.state = {
+      ...slot.state,
+      abstainUntil: null,
+      holder: { kind: 'member', id, term: 1, isReleased: false },
+    };
+    return ownObstacles(member, moment(), slot).map(({ code }) => code);
+  };
+  expect(codesAfter(other)).toEqual(['resource-invalid', 'takeover-excluded']);
+  expect(codesAfter(member.setup.self.id)).toEqual([]);
 });
