@@ -47,6 +47,7 @@ export function guardWatchdog(): GuardWatchdog {
   };
   const callOff = (): void => {
     if (opened?.isNoWayOut() === true) return feed(opened);
+    if (opened !== null && hasFailed) feed(opened);
     opened?.device.disarm();
     opened = null;
   };
@@ -60,8 +61,8 @@ export function guardWatchdog(): GuardWatchdog {
       isLeftArmed = false;
     }
     if (opened === null || !isSafe(memory, now)) return null;
-    if (hasPendingStops(memory) || hasFailed) feed(opened);
-    if (!hasPendingStops(memory)) callOff();
+    if (hasPendingStops(memory)) feed(opened);
+    else callOff();
     return null;
   };
   return {

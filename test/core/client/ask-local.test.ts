@@ -1,6 +1,8 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { askLocal, type Exchange } from '../../../core/client/ask-local.ts';
 import {
   makeTemporaryDirectory,
@@ -53,4 +55,17 @@ test('an answer that is cut off, too long or late is an error', async () => {
   const long = { method: 'PUT', body: 'x'.repeat(500) } as const;
   expect(await ask('/', long, 400)).toContain('its answer is too long');
   expect(await ask('/silent', { timeoutMs: 50 })).toMatch(/timeout after [\d.]+ s/);
+});
+
+test('a daemon that makes progress may answer after the limit', async () => {
+  const socketPath = `${path()}.slow`;
+  const program = `require('node:http').createServer((_, response) => {
+    for (const untilMs = performance.now() + 1500; performance.now() < untilMs;);
+    response.end('late');
+  }).listen(process.argv[1], () => console.log('listening'))`;
+  const daemon = spawn(process.execPath, ['-e', program, socketPath]);
+  onTestFinished(() => void daemon.kill('SIGKILL'));
+  await once(daemon.stdout, 'data');
+  const question = { method: 'GET', path: '/', headers: {}, body: null, timeoutMs: 700 } as const;
+  expect(await askLocal(socketPath, question, 100)).toMatchObject({ value: { text: 'late' } });
 });
