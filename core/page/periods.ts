@@ -1,4 +1,4 @@
-/** The periods of the timeline, and which of them it opens on. */
+/** The periods of the chart of holders, and which of them it opens on. */
 const HOUR_MS = 3_600_000;
 export const SHORTEST_MS = HOUR_MS / 12;
 export const LONGEST_MS = 720 * HOUR_MS;

@@ -145,13 +145,16 @@ function TicketLine({ line, frame }: { readonly line: Drawn; readonly frame: Fra
           const from = percent(span.fromEpochMs);
           const next = line.spans.slice(index + 1).find(({ site }) => site !== null);
           const room = next === undefined ? 100 : percent(next.fromEpochMs) - from;
+          const outage = line.outages.find((one) => one.fromEpochMs > span.fromEpochMs);
+          const until = percent(span.untilEpochMs ?? takenEpochMs);
           return (
             <SpanView
               key={span.fromEpochMs}
               span={span}
               text={named(spanLine(span, frame))}
               from={from}
-              until={percent(span.untilEpochMs ?? takenEpochMs)}
+              until={until}
+              clear={Math.min(until, percent(outage?.fromEpochMs ?? Infinity)) - from}
               isMarked={span.site !== null && span.fromEpochMs >= sinceEpochMs && room > 1.5}
             />
           );
@@ -186,6 +189,8 @@ interface SpanProps {
   /** In percent of the period. */
   readonly from: number;
   readonly until: number;
+  /** The width up to its first outage, which would cover a label. */
+  readonly clear: number;
   /** It began within the period, and its mark has room. */
   readonly isMarked: boolean;
 }
@@ -194,7 +199,7 @@ const percentText = (value: number): string => `${value.toFixed(3)}%`;
 /** A failover of seconds shows in a month, too. */
 const WIDTH_MIN = 0.4;
 
-function SpanView({ span, text, from, until, isMarked }: SpanProps) {
+function SpanView({ span, text, from, until, clear, isMarked }: SpanProps) {
   const { letter, colour } = useSign(span.site ?? '');
   const name = useNamed()(span.site ?? '');
   const width = Math.max(WIDTH_MIN, until - from);
@@ -202,9 +207,9 @@ function SpanView({ span, text, from, until, isMarked }: SpanProps) {
     <g class={span.site === null ? 'gap' : colour}>
       <title>{text}</title>
       <rect x={percentText(Math.min(from, 100 - width))} width={percentText(width)} />
-      {span.site !== null && width > 4 && (
-        <text x={percentText(from + width / 2)} y="2.4em">
-          {width > 3 * name.length ? name : letter}
+      {span.site !== null && clear > 4 && (
+        <text x={percentText(from + clear / 2)} y="2.4em">
+          {clear > 3 * name.length ? name : letter}
         </text>
       )}
       {isMarked && (

@@ -76,9 +76,9 @@ const withoutConstraints = (text: string): string =>
 export const failureText = (why: string): string =>
   withoutConstraints(why).replace(/; next attempt not before \S+ UTC/, '');
 
-/** Why the service went down, as this member saw it then. */
+/** Why the service went down, without the failures that followed. */
 export const firstCause = ({ down, up }: RecordedOutage): string =>
-  failureText((down ?? up)?.why.replace(/^the service is .*?: /, '') ?? '');
+  failureText((up ?? down)?.why.replace(/^the service is .*?: /, '') ?? '');
 
 const resourceIn = (text: string): string => text.split(' ')[0] ?? '';
 

@@ -129,7 +129,7 @@ function otherWords(
   if (freeze !== null) return words(`${freeze} at ${site ?? 'a member'}${who}`, why);
   if (event === 'drill')
     return words(hasFailed ? `a drill${who} has failed` : `drill${who}`, resultOf(record));
-  if (event === 'grant' || event === 'revoke')
+  if (by !== 'cluster' && (event === 'grant' || event === 'revoke'))
     return words(`a ${event}${who} has failed`, why.replace(/^\w+ (?:refused|failed): /, ''));
   return words(failureText(why), '');
 }

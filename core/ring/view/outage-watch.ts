@@ -198,6 +198,7 @@ function endedOutage(before: WatchedService, startEpochMs: number, scene: Scene)
     (before.upEpochMs === null || before.wasSilent);
   return {
     ...outage,
+    why: `${outage.why}${standbyText(before, scene)}`,
     startEpochMs,
     toEpochMs: Math.min(theirs?.toEpochMs ?? Infinity, isLate ? startEpochMs + 1000 : nowEpochMs),
   };
@@ -237,7 +238,7 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
     .find((one) => one.ticket === ticket.ticket);
   if (move !== undefined)
     return {
-      why: `a move from ${move.from} to ${move.to} by ${move.user}${standbyText(report, site)}`,
+      why: `a move from ${move.from} to ${move.to} by ${move.user}`,
       isPlanned: move.user !== 'failover',
     };
   if (ticket.successor !== undefined)
@@ -253,10 +254,15 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
     : { why: `a planned stop at ${site}, for ${scene.change}`, isPlanned: true };
 }
 
-const standbyText = (report: SiteTicketReport | undefined, site: string): string =>
-  report?.obstacles.some(({ code }) => code === 'site-standby') === true
-    ? `, while ${site} was in standby`
-    : '';
+/** A site reports its standby only when it no longer holds the ticket, so this is known only at the end of a move. */
+function standbyText({ record: { site, open }, upEpochMs }: WatchedService, scene: Scene): string {
+  if (upEpochMs === null || open?.why.startsWith('a move from ') !== true) return '';
+  const member = scene.seen.find(({ address }) => address === site);
+  const isInStandby = evidenceAt(member, scene)?.obstacles.some(
+    (one) => one.code === 'site-standby',
+  );
+  return isInStandby === true ? `, while ${site} was in standby` : '';
+}
 
 function faultIn(
   { release, resources }: SiteTicketReport,

@@ -6,7 +6,7 @@ import type { HistoryRecord } from '../../../../core/ring/history/record.ts';
 
 type Row = readonly [second: number, event: string, site: string | null, by: string, more?: object];
 
-const recordsOf = (rows: readonly Row[]) =>
+const rawRecords = (rows: readonly Row[]) =>
   rows.map(([second, event, site, by, more], index) => ({
     number: index + 1,
     timeEpochMs: second * 1000,
@@ -20,6 +20,13 @@ const recordsOf = (rows: readonly Row[]) =>
     by,
     ...more,
   })) as HistoryRecord[];
+/** The end of an outage repeats the cause that its start has named. */
+const recordsOf = (rows: readonly Row[]) =>
+  rawRecords(rows).map((record, index, all) => {
+    const start = all.slice(0, index).findLast(({ event }) => event === 'service-down');
+    const cause = start?.why.replace('the service is down: ', '') ?? '';
+    return { ...record, why: record.why.replace('CAUSE', cause) };
+  });
 /** `!` marks trouble. */
 const shown = (rows: readonly Row[]) =>
   historyEntries(recordsOf(rows)).map(
@@ -39,7 +46,11 @@ const up = (second: number, site: string, seconds: number, term = 2, about = '')
   'service-up',
   site,
   'cluster',
-  { term, downMs: seconds * 1000, why: `the service is up at ${site}; it was down for ${about}…` },
+  {
+    term,
+    downMs: seconds * 1000,
+    why: `the service is up at ${site}; it was down for ${about}…: CAUSE`,
+  },
 ];
 const grant = (second: number, site: string, by: string, term = 2): Row => [
   second,

@@ -132,3 +132,17 @@ test.each<[string, Partial<Resource>, string | null, boolean]>([
     fields: { isPlanned },
   });
 });
+
+test('the end of a move says that the site which it has left is in standby', () => {
+  const moving = at(1, { state: 'stopping' });
+  const obstacles = [{ code: 'site-standby', message: '', next: '' }];
+  const plans: KnowledgePlan[] = [
+    at(1),
+    { ...moving, ticket: { ...moving.ticket, successor: '192.0.2.12' } },
+    {
+      ...at(2),
+      members: { ...at(2, again).members, 1: { ticket: { isHeldHere: false, obstacles } } },
+    },
+  ];
+  expect(outagesIn(plans).at(-1)?.fields['why']).toMatch(/, while 192.0.2.11 was in standby$/);
+});
