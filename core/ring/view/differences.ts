@@ -72,11 +72,11 @@ export function differenceFindings(
   const keys = reports
     .filter(({ report }) => report.keyFingerprint !== usualKey)
     .map(({ address, report }) => {
-      // An arbitrator that only votes can neither send nor fetch a key.
+      // An arbitrator that only votes can neither send nor fetch a key. Going back to an older key needs --force.
       const [spread, undo] =
         report.role === 'site'
-          ? [`there: ${SYNC}`, `there: geo booth pull ${model} && geo booth reload`]
-          : [`on ${model}: geo booth pull ${address} && ${SYNC}`, `on ${model}: ${SYNC}`];
+          ? [`there: ${SYNC}`, `there: geo booth pull ${model} --force && geo booth reload`]
+          : [`on ${model}: geo booth pull ${address} && ${SYNC}`, `on ${model}: ${SYNC} --force`];
       const message = `${address} uses a different key than other members, which works for at most 24 hours; if ${address} has the new key, run ${spread}; if not, run ${undo}`;
       return finding('key-differs', address, message);
     });

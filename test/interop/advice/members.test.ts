@@ -6,6 +6,7 @@ import {
   CONF,
   DAEMON_PID,
   NEW_KEY,
+  WRONG_KEY,
   replaceProgram,
   serviceLab,
   setClock,
@@ -37,6 +38,24 @@ declareTable(['faketime', 'nft'], 'the advice for members', serviceLab(), {
     says: /daemon of this host/,
     at: standby,
     provoke: () => say(standby, 'geo booth stop'),
+  }),
+  'the holder has booted without its daemon': ({ hosts, say, holder }) => ({
+    problem: 'no-daemon',
+    runs: 'geo booth start',
+    source: 'first lines',
+    says: /not started here/,
+    at: holder,
+    provoke: async () => {
+      await say(holder, 'geo booth disable');
+      await hosts.cutPower(holder);
+      await hosts.restorePower(holder);
+      // The hosts share one kernel, whose id of the boot stays the same.
+      await say(
+        holder,
+        'cd /proc/sys/kernel/random && cat uuid >/run/boot_id && mount --bind /run/boot_id boot_id',
+      );
+    },
+    restore: () => say(holder, 'geo booth enable'),
   }),
   'the daemon of this host is suspended': ({ say, standby }) => ({
     problem: 'daemon-suspended',
@@ -98,13 +117,13 @@ declareTable(['faketime', 'nft'], 'the advice for members', serviceLab(), {
   'the key of another member is refused': ({ say, standby }) => ({
     problem: 'key-refused',
     runs: 'geo booth pull',
-    provoke: () => say(standby, `geo booth stop && ${NEW_KEY} && geo booth start`),
+    provoke: () => say(standby, WRONG_KEY),
   }),
   'the key of this host is refused': ({ say, standby }) => ({
     problem: 'key-refused',
     runs: 'geo booth pull',
     at: standby,
-    provoke: () => say(standby, `geo booth stop && ${NEW_KEY} && geo booth start`),
+    provoke: () => say(standby, WRONG_KEY),
   }),
   'a member was rebuilt with a key of its own': (ring) => ({
     problem: 'key-refused',

@@ -4,7 +4,7 @@ import { hostNames } from '../chapter/hosts.ts';
 import { addresses, type DatabaseHosts, makeDatabaseHosts } from '../postgres/database-hosts.ts';
 import { type AdviceLab, declareTable } from './advice-table.ts';
 import { followAdvice } from './follow-advice.ts';
-import { CONF, hostOf, NEW_KEY, serviceLabOf, withReset } from './service-lab.ts';
+import { CONF, hostOf, NEW_KEY, WRONG_KEY, serviceLabOf, withReset } from './service-lab.ts';
 
 const THIRD = 'cluster3-node1';
 const fill = { FILE };
@@ -63,12 +63,17 @@ declareTable([], 'the advice for a ring with a file', fileLab, {
     problem: 'key-refused',
     runs: 'geo booth sync',
     at: holder,
-    provoke: () => say(cloud, `geo booth stop && ${NEW_KEY} && geo booth start`),
+    provoke: () => say(cloud, WRONG_KEY),
   }),
   'booth.conf was changed at the arbitrator': ({ say }) => ({
     problem: 'config-differs',
     runs: `geo booth pull ${addresses[cloud]}`,
     provoke: () => say(cloud, `echo '# edit' >>${CONF} && geo booth reload`),
+  }),
+  'the arbitrator has a new key by mistake': ({ say }) => ({
+    problem: 'key-differs',
+    runs: 'geo booth sync',
+    provoke: () => say(cloud, `${NEW_KEY} && geo booth reload`),
   }),
   'the arbitrator has a new key': ({ say }) => ({
     problem: 'key-differs',

@@ -24,6 +24,8 @@ export const DAEMON_PID = String.raw`$(sed -n 's/.*booth_pid=\([0-9]*\).*/\1/p' 
 
 export const NEW_KEY =
   'booth-keygen /etc/booth/new.key && mv /etc/booth/new.key /etc/booth/booth.key';
+/** Unlike after a change of the key, the daemon no longer accepts the former one. */
+export const WRONG_KEY = `geo booth stop && ${NEW_KEY} && rm -f ${STATE}/{key-in-use,former-key} && geo booth start`;
 const KEPT = 'etc-booth var-lib-geobooth etc-systemd-system';
 
 export function hostOf(member: string): string {

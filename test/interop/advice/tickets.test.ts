@@ -56,6 +56,20 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
     provoke: () => Promise.all([holder, arbitrator].map(hosts.cutPower)),
     restore: () => Promise.all([holder, arbitrator].map(hosts.restorePower)),
   }),
+  'the first lines of the last site': ({ hosts, say, holder, standby }) => ({
+    problem: 'last-site',
+    runs: 'geo grant',
+    source: 'first lines',
+    says: /switched off/,
+    at: standby,
+    left: [standby],
+    // The network of a host outlives its processes for a while, and would refuse connections.
+    provoke: () =>
+      Promise.all(
+        [holder, arbitrator].map((host) => say(host, CUT).then(() => hosts.cutPower(host))),
+      ),
+    changesRing: true,
+  }),
   'the data of the site without a quorum is to be kept': (ring) => ({
     problem: 'rival-site',
     runs: `geo revoke db ${ring.holder}`,

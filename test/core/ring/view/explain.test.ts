@@ -231,7 +231,7 @@ test('several members that refuse one are right, a single one may be wrong itsel
     expect.stringMatching(
       /^the key here differs from that of 192.0.2.12 and 192.0.2.13.*booth destroy.*geo invite 192.0.2.11.*geo join/,
     ),
-    'geo booth pull 192.0.2.12 && geo booth reload',
+    'geo booth pull 192.0.2.12 --force && geo booth reload',
   ]);
   const clock = refusing('report-clock-refused', -1_200_000);
   expect(first({ 2: clock, 3: clock })).toEqual([
