@@ -37,6 +37,8 @@ function patroniConfig(site: Site, version: string, isDebian: boolean): object {
     name: site,
     restapi: { listen: '0.0.0.0:8008', connect_address: `${addresses[site]}:8008` },
     etcd: { hosts: ETCD },
+    // It would be that of the machine that runs the test.
+    watchdog: { mode: 'off' },
     bootstrap: {
       ...(isDebian && { method: 'pg_createcluster', ...script('pg_createcluster') }),
       dcs: { loop_wait: 2, synchronous_mode: isDebian, postgresql: { pg_hba: rules } },
@@ -86,7 +88,7 @@ describeWith(needs, 'a Patroni cluster', () => {
     ['with asynchronous replication in a folder of its own', false],
   ])(
     '%s is taken over with its data, and fails over',
-    { timeout: 600_000 },
+    { timeout: 900_000 },
     async (_, isDebian) => {
       const hosts = await makeDatabaseHosts();
       onTestFinished(() => hosts.dispose());

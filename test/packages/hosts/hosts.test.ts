@@ -319,13 +319,18 @@ cd /usr/local/sbin && ln -s ../lib/geobooth/{geo,boothd,booth,geostore,booth-key
 cp /srv/*.service /etc/systemd/system && systemctl daemon-reload && mkdir /etc/booth
 echo a-key-of-the-ring >/etc/booth/booth.key && chmod 600 /etc/booth/booth.key
 echo '${config}' >/etc/booth/booth.conf && systemctl enable --now booth@booth`);
-      // That release has no --ticket.
+      // That release has neither --ticket nor the short name of the grant.
       const tie =
         '--disabled && geo constraint ticket add $1 website && geo resource enable website';
       await story().type(
         ringByCommands
           .filter(({ command }) => / (?:resource|grant) /.test(command))
-          .map((line) => ({ ...line, command: line.command.replace(/--ticket (\S+)/, tie) })),
+          .map((line) => ({
+            ...line,
+            command: line.command
+              .replace(/--ticket (\S+)/, tie)
+              .replace('geo grant', 'geo booth ticket grant'),
+          })),
       );
       await story().untilOnlyAt(1);
       await keepHeld(hosts(), [two, one, arbitrator], async (host) => {
