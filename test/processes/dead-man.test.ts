@@ -129,6 +129,9 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
       await dead.holder().waitForEvent('unguarded');
       await dead.untilRenewed();
       expect(doings(dead, 1)).toEqual(started);
+      const { stdout } = await dead.ring.geo(3, 'status', '--self', dead.ring.addressOf(3));
+      expect(stdout).toContain('automatic failover is paused');
+      expect(stdout.replaceAll(/\s+/g, ' ')).toContain('its guard does not work');
       await dead.startDaemon(2);
       await expectTakenAfterwards(dead);
     },
