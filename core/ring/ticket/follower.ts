@@ -193,8 +193,11 @@ export function dropOwnPlans(turn: Turn): void {
   const { handler, grantRequest, revokeRequest } = turn.state;
   if (handler !== null) turn.effects.push({ kind: 'stop-handler' });
   if (grantRequest !== null) answer(turn, grantRequest.id, 'overgrant', true);
-  if (revokeRequest !== null) answer(turn, revokeRequest.id, 'failed', true);
-  change(turn, { handler: null, grantRequest: null, revokeRequest: null });
+  // A revoke that ends a holding without a quorum is meant to leave the ticket to that site, so it continues.
+  const kept = revokeRequest?.isLocal === true ? revokeRequest : null;
+  if (revokeRequest !== kept && revokeRequest !== null)
+    answer(turn, revokeRequest.id, 'failed', true);
+  change(turn, { handler: null, grantRequest: null, revokeRequest: kept });
 }
 
 /** The ticket was revoked or given away in the message's term or a later one. */

@@ -108,7 +108,7 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
       whileStopped(
         ring,
         ring.standby,
-        `rm -r ${DATA}; $(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/initdb -N -D ${DATA}`,
+        `$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/initdb -N -D ${DATA}.new; rm -r ${DATA}; mv ${DATA}.new ${DATA}`,
       ),
     endsAt: ring.holder,
   }),
