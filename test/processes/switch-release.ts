@@ -59,8 +59,8 @@ export async function upgradeAndDowngrade(release: string): Promise<void> {
         await waitForLeader(ring, holder.name, [member]);
         const before = token;
         token = await tokenAt(holder);
-        // 0eebd09a takes a new token whenever the daemon of the holder starts.
-        if (release === '0eebd09a' && member === holder && dist === released)
+        // 0.1.0-second takes a new token whenever the daemon of the holder starts.
+        if (release === '0.1.0-second' && member === holder && dist === released)
           expect(token).toBeGreaterThanOrEqual(before);
         else expect(token, `after the restart of ${member.name}`).toBe(before);
         if (member === holder && isNumberNew) await untilReleasesDiffer([holder, other]);

@@ -21,7 +21,7 @@ import { switchTo, upgradeAndDowngrade } from './switch-release.ts';
 // Each test has a ring of its own, and mostly waits for it.
 vi.setConfig({ maxConcurrency: 3, testTimeout: LIMIT_MS });
 
-/** The same at both sites, because 0eebd09a waits for as long as its own stops would take. */
+/** The same at both sites, because 0.1.0-second waits for as long as its own stops would take. */
 const stop = { takesMs: 1000, timeoutMs: 3000 };
 const times = { renewalMs: 1250, timeoutMs: 300, stops: [stop, stop] };
 
@@ -40,7 +40,7 @@ async function move(ring: ChaosRing, from: ChaosMember, to: ChaosMember): Promis
   await waitForLeader(ring, to.name, ring.members);
 }
 
-for (const release of ['0eebd09a', '8a2e4991', LAST_RELEASE])
+for (const release of ['0.1.0-second', '0.1.0-third', LAST_RELEASE])
   describeWith(needs, `a ring of ${release}`, () => {
     let released: string;
     beforeAll(async () => {

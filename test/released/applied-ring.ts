@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { chapterAddresses, makeHosts, type Hosts } from '../interop/chapter/hosts.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { factsOf } from './facts.ts';
-import { filesIn, write } from './host-files.ts';
+import { filesIn, readFiles, subfolder, write, writeFiles, type Files } from './host-files.ts';
 import { ofOtherBoot } from './journal-clock.ts';
 import type { Entry } from './transcript.ts';
 
@@ -28,8 +28,8 @@ async function say(hosts: Hosts<Host>, host: Host, line: string, exit = 0): Prom
   return stdout;
 }
 
-/** Runs `use` on hosts that have the units, and the files of the folder `files` in /etc/booth. */
-async function withHosts<T>(files: string, use: (hosts: Hosts<Host>) => Promise<T>): Promise<T> {
+/** Runs `use` on hosts that have the units, and `files` in /etc/booth. */
+async function withHosts<T>(files: Files, use: (hosts: Hosts<Host>) => Promise<T>): Promise<T> {
   const names = Object.values(hostOf);
   const hosts = await makeHosts({ ...chapterAddresses, nice: '192.168.44.100' }, names);
   try {
@@ -39,11 +39,7 @@ async function withHosts<T>(files: string, use: (hosts: Hosts<Host>) => Promise<
           `core/packaging/units/${unit}`,
           `${hosts.folderOf(host)}/etc-systemd-system/${unit}`,
         );
-      for (const name of filesIn(files))
-        write(
-          join(hosts.folderOf(host), 'etc-booth', name),
-          readFileSync(join(files, name), 'latin1'),
-        );
+      writeFiles(join(hosts.folderOf(host), 'etc-booth'), files);
     }
     return await use(hosts);
   } finally {
@@ -53,7 +49,7 @@ async function withHosts<T>(files: string, use: (hosts: Hosts<Host>) => Promise<
 
 /** Applies `files/ring.yaml` in `folder` with the programs in `GEOBOOTH_DIST`, cuts the power, and stores what the members have left. */
 export const storeAppliedRing = (folder: string): Promise<void> =>
-  withHosts(join(folder, 'files'), async (hosts) => {
+  withHosts(readFiles(join(folder, 'files')), async (hosts) => {
     const { invitations } = JSON.parse(await say(hosts, paris, 'geo apply ring.yaml --json', 4));
     for (const [index, host] of [lyon, cloud].entries())
       await say(hosts, host, `geo booth join ${invitations[index].invitation}`);
@@ -73,11 +69,10 @@ export const storeAppliedRing = (folder: string): Promise<void> =>
   });
 
 /** Boots the stored ring, and runs lines such as those of `ring-file-lines.txt`. */
-export const runOnAppliedRing = (folder: string, lines: readonly string[]): Promise<Entry[]> =>
-  withHosts(join(folder, 'files'), async (hosts) => {
+export const runOnAppliedRing = (stored: Files, lines: readonly string[]): Promise<Entry[]> =>
+  withHosts(subfolder(stored, 'files'), async (hosts) => {
     for (const host of members) {
-      for (const name of filesIn(join(folder, host))) {
-        const text = readFileSync(join(folder, host, name), 'latin1');
+      for (const [name, text] of subfolder(stored, host)) {
         write(
           join(hosts.folderOf(host), name),
           name.endsWith('/journal') ? ofOtherBoot(text) : text,

@@ -7,16 +7,16 @@ import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { apiOf } from './http.ts';
 import { eventsOf, placeRing } from './opened-ring.ts';
-import { fileOf, readOf, releases } from './releases.ts';
+import { filesOf, readOf, releasesWith } from './releases.ts';
 import { addressOf } from './ring.ts';
 
 /** The machine may have a lot to do. */
 const patience = { timeoutMs: 120_000 };
 
 describeWith(['linux', 'geobooth-build'], 'state of releases after a boot', () => {
-  describe.each(releases)('%s', (release) => {
+  describe.each(releasesWith('state'))('%s', (release) => {
     test('the former holder gives its tickets up before anything runs under them', async () => {
-      const ring = await placeRing(distDirectory, fileOf(release, 'state'), 'other');
+      const ring = await placeRing(distDirectory, filesOf(release, 'state'), 'other');
       try {
         const cib = join(ring.folder, '1', 'state', 'cib.xml');
         const isGranted = /<ticket_state id="ticket-a"[^>]* granted="true"/;
@@ -33,7 +33,7 @@ describeWith(['linux', 'geobooth-build'], 'state of releases after a boot', () =
     });
 
     test('"geo host serve" answers with its certificate and tokens', async () => {
-      const ring = await placeRing(distDirectory, fileOf(release, 'state'), 'other');
+      const ring = await placeRing(distDirectory, filesOf(release, 'state'), 'other');
       const args = ['host', 'serve', '-c', './ring.conf'];
       const service = spawn(join(distDirectory, 'geo'), args, {
         cwd: join(ring.folder, '2'),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { buildRelease } from './build-release.ts';
+import { buildCommit } from './build-release.ts';
 
 test('a release whose commit is not in the clone fails with the command that fetches it', async () => {
-  await expect(buildRelease('f'.repeat(40))).rejects.toThrow('git fetch --unshallow');
+  await expect(buildCommit('f'.repeat(40))).rejects.toThrow('git fetch --unshallow');
 });

@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { noHurry, runCommand, runOrThrow } from '../support/run-command.ts';
+import { commits } from './releases.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const cache = join(root, 'node_modules', '.cache', 'geobooth-released');
@@ -20,14 +21,20 @@ function lockIn(folder: string): string {
   return text.slice(text.indexOf('"node_modules/'));
 }
 
-/** Returns the folder of the programs. They are built once for each clone. */
-export async function buildRelease(commit: string): Promise<string> {
+/** `release`: its name in `releases.txt`. Returns the folder of the programs. They are built once for each clone. */
+export async function buildRelease(release: string): Promise<string> {
+  const commit = commits.get(release);
+  if (commit === undefined) throw new Error(`test/released/releases.txt has no release ${release}`);
+  return buildCommit(commit);
+}
+
+export async function buildCommit(commit: string): Promise<string> {
   const sources = join(cache, commit);
   if (existsSync(sources)) return join(sources, 'dist');
   const found = await runCommand('git', ['-C', root, 'cat-file', '-t', commit], noHurry);
   if (found.code !== 0)
     throw new Error(
-      `cannot build release ${commit}, because Git does not find that commit (${found.stderr.trim()}); ` +
+      `cannot build ${commit}, because Git does not find that commit (${found.stderr.trim()}); ` +
         'this test needs the full history, so in a shallow clone run: git fetch --unshallow',
     );
   mkdirSync(cache, { recursive: true });

@@ -5,7 +5,8 @@
 import { expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { factsOf, type Facts } from './facts.ts';
-import { entriesOf, lossesIn, readOf, releases } from './releases.ts';
+import { lossesIn } from './losses.ts';
+import { entriesOf, readOf, releases } from './releases.ts';
 import { runLinesInTwo, type Line } from './run-lines.ts';
 import { makeSandbox, removeSandbox } from './sandbox.ts';
 

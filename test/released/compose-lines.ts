@@ -151,10 +151,14 @@ function isTaken(answer: Answer | undefined): boolean {
 
 type Ask = (lines: readonly Line[]) => Promise<readonly Answer[]>;
 
-/** Each line as it is, the first of a command under its other names too, and with all options that go together. */
+/**
+ * Each line as it is, and the first of a command under its other names too. A changed command also gets lines with all options
+ * that go together. Finding those takes long, and the release before has them for the other commands.
+ */
 export async function composeLines(
   words: readonly string[],
   rows: readonly CommandRow[],
+  isChanged: (row: CommandRow) => boolean,
   ask: Ask,
 ): Promise<{ readonly lines: readonly Line[]; readonly untried: readonly string[] }> {
   const plans = words.map((line) => planOf(line, rows));
@@ -168,7 +172,10 @@ export async function composeLines(
   const aliases = known.flatMap((plan) =>
     plan.row.names.slice(1).map((name) => lineOf(plan, name)),
   );
-  const { taken, untried } = await withOptions(known, ask);
+  const { taken, untried } = await withOptions(
+    known.filter(({ row }) => isChanged(row)),
+    ask,
+  );
   return { lines: [...plain, ...aliases, ...taken], untried };
 }
 

@@ -1,6 +1,5 @@
 /** How a release reads booth.conf and NAME.local.conf: the values, and what it refuses where. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { textOf, type Files } from './host-files.ts';
 import { type Answer, type SandboxFile, runLines } from './run-lines.ts';
 import { makeFolder, removeSandbox } from './sandbox.ts';
 
@@ -20,14 +19,12 @@ interface Problem {
 /** Reads every NAME.conf of a folder, with the NAME.local.conf beside it. */
 export async function readConfigurations(
   dist: string,
-  folder: string,
+  folder: Files,
 ): Promise<ReadonlyMap<string, ReadConfiguration>> {
-  const files = readdirSync(folder).filter((name) => name.endsWith('.conf'));
+  const files = [...folder.keys()].filter((name) => name.endsWith('.conf'));
   const file = (text: string, mode: number): SandboxFile => ({ text, mode });
   const sandbox = makeFolder({
-    ...Object.fromEntries(
-      files.map((name) => [name, file(readFileSync(join(folder, name), 'utf8'), 0o644)]),
-    ),
+    ...Object.fromEntries(files.map((name) => [name, file(textOf(folder, name), 0o644)])),
     'ring.key': file('a key that is known to all', 0o600),
   });
   const names = files.filter((name) => !name.endsWith('.local.conf')).sort();

@@ -13,7 +13,7 @@ import {
   untilStatus,
   type DatabaseHosts,
 } from '../interop/postgres/database-hosts.ts';
-import { filesIn, write } from './host-files.ts';
+import { filesIn, subfolder, textOf, write, type Files } from './host-files.ts';
 import { ofOtherBoot } from './journal-clock.ts';
 import { setUpWithWitness } from '../interop/postgres/witness-setup.ts';
 
@@ -51,18 +51,17 @@ export async function recordDatabaseRing(target: string): Promise<void> {
 /** Puts a stored ring on new hosts, as after a power cut. Only the store runs afterwards. */
 export async function restoreDatabaseRing(
   hosts: DatabaseHosts,
-  source: string,
+  source: Files,
 ): Promise<HostedStore> {
   const [store, version] = await Promise.all([hostStore(hosts), makeData(hosts, source)]);
-  await store.request('PUT', 'db', readFileSync(join(source, 'witness-object'), 'utf8'));
+  await store.request('PUT', 'db', textOf(source, 'witness-object'));
   for (const site of sites) {
     const folder = hosts.folderOf(site);
     const forHere = (text: string): string =>
       text
         .replaceAll(/(?<=postgresql\/)\d+(?=\/)/g, version)
         .replaceAll('@folder@', dirname(folder));
-    for (const name of filesIn(join(source, site))) {
-      const text = readFileSync(join(source, site, name), 'latin1');
+    for (const [name, text] of subfolder(source, site)) {
       write(
         join(folder, forHere(name)),
         name.endsWith('/journal') ? ofOtherBoot(text) : forHere(text),
@@ -95,12 +94,12 @@ async function meetFloor(hosts: DatabaseHosts, version: string, floor: DataFloor
  * Gives both sites the same data, with the stored password. It meets the stored floor. A release without floors has promoted
  * it once. Returns PostgreSQL's version.
  */
-async function makeData(hosts: DatabaseHosts, source: string): Promise<string> {
+async function makeData(hosts: DatabaseHosts, source: Files): Promise<string> {
   const [first, second] = sites;
-  const passwords = filesIn(source).find((name) => name.endsWith('/pgpass')) ?? '';
-  const password = readFileSync(join(source, passwords), 'utf8').trim().split(':').at(-1) ?? '';
+  const passwords = [...source.keys()].find((name) => name.endsWith('/pgpass')) ?? '';
+  const password = textOf(source, passwords).trim().split(':').at(-1) ?? '';
   const version = await hosts.say(first, 'ls /usr/lib/postgresql | sort -n | tail -n 1');
-  const { tickets } = JSON.parse(readFileSync(join(source, 'witness-object'), 'utf8')) as {
+  const { tickets } = JSON.parse(textOf(source, 'witness-object')) as {
     tickets: { floor?: { value: string } }[];
   };
   const floor = tickets[0]?.floor;

@@ -1,5 +1,8 @@
 /** The current programs start on the files of two PostgreSQL sites and on the object of their witness, as a release left them. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { instantOf } from '../../core/base/instant.ts';
 import { readRecord } from '../../site/data/postgres/server/record.ts';
 import { memoryText, readMemory, withChanges } from '../../core/ring/witness/memory.ts';
@@ -16,8 +19,9 @@ import {
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { restoreDatabaseRing } from './database-ring.ts';
+import { writeFiles } from './host-files.ts';
 import { complaint } from './opened-ring.ts';
-import { fileOf, readOf, releasesToStart, releasesWith } from './releases.ts';
+import { filesOf, readOf, releasesWith, testsAllReleases } from './releases.ts';
 
 interface WitnessObject {
   readonly witness: string;
@@ -32,7 +36,11 @@ interface WitnessObject {
 
 const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql'] as const;
 
-describe.each(releasesWith('database'))('%s', (release) => {
+const formats = releasesWith('database');
+/** A ring takes about a minute. */
+const started = testsAllReleases ? formats : [formats[0], formats.at(-1)];
+
+describe.each(formats)('%s', (release) => {
   const text = readOf(release, 'database/witness-object');
   const stored = JSON.parse(text) as WitnessObject;
 
@@ -51,12 +59,15 @@ describe.each(releasesWith('database'))('%s', (release) => {
 
   test.each(sites)('the record of the server at %s is read whole', (site) => {
     const state = `database/${site}/var-lib-geobooth/booth`;
-    expect(readRecord(fileOf(release, state), 'db')).toMatchObject(
+    const folder = mkdtempSync(join(tmpdir(), 'geobooth-released-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFiles(folder, filesOf(release, state));
+    expect(readRecord(folder, 'db')).toMatchObject(
       JSON.parse(readOf(release, `${state}/postgres/db.json`)) as object,
     );
   });
 
-  if (!releasesToStart('database').includes(release)) return;
+  if (!started.includes(release)) return;
   describeWith([...needs, 's3-store'], 'after a power cut', () => {
     let hosts: DatabaseHosts;
     let store: HostedStore;
@@ -73,7 +84,7 @@ describe.each(releasesWith('database'))('%s', (release) => {
     };
     beforeAll(async () => {
       hosts = await makeDatabaseHosts();
-      store = await restoreDatabaseRing(hosts, fileOf(release, 'database'));
+      store = await restoreDatabaseRing(hosts, filesOf(release, 'database'));
       for (const site of sites) {
         await hosts.say(site, 'systemctl enable booth@booth');
         hosts.startUnits(site);

@@ -36,26 +36,35 @@ interface Asked {
   readonly awaitsFailingWebhook?: boolean;
 }
 
-export async function observe(ring: OpenedRing, dist: string, asked: Asked): Promise<Observed> {
-  // This comes first, because the daemon waits twice as long after each post that has failed.
-  const posted = await firstPost(ring);
+/** Waits until the ring has settled, and then runs command lines in their order. */
+export async function observeLines(
+  ring: OpenedRing,
+  dist: string,
+  lines: readonly string[],
+): Promise<readonly Entry[]> {
   await untilReported(ring, dist);
   await untilStarted(ring, dist);
+  await untilMovable(ring, dist);
   const own = (line: string): Line =>
     line.replaceAll('@api-port@', String(ring.ports.api)).split(' ');
-  // Lines before it have stopped and started what it restarts.
-  const restart = asked.lines.findIndex((line) => line.startsWith('geo resource restart'));
-  const [before, after] = [asked.lines.slice(0, restart), asked.lines.slice(restart)];
+  // Earlier lines have stopped and started the resource, which must run when it is restarted.
+  const restart = lines.findIndex((line) => line.startsWith('geo resource restart'));
   const settled = 'geo resource enable web -c ./ring.conf --wait';
-  const answers = [
-    ...(await answersTo(ring, dist, [...before, settled].map(own))).slice(0, -1),
-    ...(await answersTo(ring, dist, after.map(own))),
-  ];
-  const lines = asked.lines.map((line, index): Entry => {
+  const all = restart === -1 ? lines : lines.toSpliced(restart, 0, settled);
+  const answers = (await answersTo(ring, dist, all.map(own))).filter(
+    (_, index) => index !== restart,
+  );
+  return lines.map((line, index): Entry => {
     const answer: Answer = answers[index] ?? { exit: -1, out: '', err: '' };
     const facts = factsOf(answer);
     return { ...facts, line: line.split(' '), told: [...facts.told, ...formatOf(line, answer)] };
   });
+}
+
+export async function observe(ring: OpenedRing, dist: string, asked: Asked): Promise<Observed> {
+  // This comes first, because the daemon waits twice as long after each post that has failed.
+  const posted = await firstPost(ring);
+  const lines = await observeLines(ring, dist, asked.lines);
   const create = (words: string): Line => [
     'geo',
     'token',
@@ -115,6 +124,16 @@ const untilStarted = (ring: OpenedRing, dist: string): Promise<boolean> => {
       (await answersTo(ring, dist, [line.split(' ')])).every(({ out }) =>
         out.includes('"from": "'),
       ),
+    { timeoutMs: 120_000, everyMs: 500 },
+  );
+};
+
+/** A move is refused until the other site has said that it is ready. */
+const untilMovable = (ring: OpenedRing, dist: string): Promise<boolean> => {
+  const line = 'geo booth ticket move ticket-a --to 127.0.213.2 -c ./ring.conf --dry-run';
+  return waitUntil(
+    'the other site to be ready for ticket-a',
+    async () => (await answersTo(ring, dist, [line.split(' ')])).every(({ exit }) => exit === 0),
     { timeoutMs: 120_000, everyMs: 500 },
   );
 };

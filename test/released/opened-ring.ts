@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { bootNote } from '../../core/daemon/journal/boot-note.ts';
 import type { LogLine } from '../support/ring-daemon.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import type { Files } from './host-files.ts';
 import { freePorts, members, ringIn, type Ring } from './ring.ts';
 import { installState } from './state.ts';
 
@@ -16,7 +17,7 @@ export interface OpenedRing extends Ring {
 /** Puts the stored state in place; `boot` as in `installState`. Nothing runs yet. */
 export async function placeRing(
   dist: string,
-  state: string,
+  state: Files,
   boot: 'same' | 'other',
 ): Promise<OpenedRing> {
   const folder = mkdtempSync(join(tmpdir(), 'geobooth-released-'));

@@ -1,4 +1,4 @@
-// Records what a release offers, and what its daemons store: node test/released/record.mjs DIST RELEASE.
+// Records what a release offers, and what its daemons store: node test/released/record.mjs DIST.
 // It is bundled beside its sources, because they look for files there.
 import { build } from 'esbuild';
 import { rm } from 'node:fs/promises';

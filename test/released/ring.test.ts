@@ -8,7 +8,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { apiOf } from './http.ts';
 import { entriesOf as journalEntries } from './journal-clock.ts';
-import { observe, type Observed } from './observe.ts';
+import { answersIn, lossesIn } from './losses.ts';
+import { observe, observeLines, type Observed } from './observe.ts';
 import {
   changeKey,
   complaint,
@@ -19,17 +20,17 @@ import {
   type OpenedRing,
 } from './opened-ring.ts';
 import {
-  LAST_RELEASE,
   entriesOf,
-  fileOf,
-  lossesIn,
+  filesOf,
   readOf,
   releases,
-  releasesToStart,
+  releasesWith,
+  testsAllReleases,
 } from './releases.ts';
 import { addressOf, members } from './ring.ts';
 import { runLines } from './run-lines.ts';
 import { lossesIn as routesLost, readRoutes } from './schema.ts';
+import type { Entry } from './transcript.ts';
 
 /** Ticket → term, of the newest entries. */
 const termsIn = (journal: string): ReadonlyMap<unknown, number> =>
@@ -53,6 +54,8 @@ function termsBack(release: string, { folder }: OpenedRing): readonly string[] {
 interface HistoryRecord {
   /** An event that the first release does not know is stored as a `gap`, with its name here. */
   readonly about?: string;
+  /** An event of the audit trail is stored as a reload, with this field. */
+  readonly access?: unknown;
   readonly timeEpochMs: number;
   readonly event: string;
   readonly ticket: string;
@@ -70,33 +73,56 @@ const historyIn = (text: string): readonly HistoryRecord[] =>
     .slice(1)
     .flatMap((line) => JSON.parse(line.slice(line.indexOf(' '))) as readonly HistoryRecord[])
     .filter(({ told }) => told === undefined)
-    .map((record) => ({ ...record, event: record.about ?? record.event }));
+    .map((record) => ({
+      ...record,
+      event: record.access === undefined ? (record.about ?? record.event) : 'access',
+    }));
 
 const isSameEvent = (one: HistoryRecord, other: HistoryRecord): boolean =>
   (['timeEpochMs', 'event', 'ticket', 'site', 'term'] as const).every(
     (field) => one[field] === other[field],
   );
 
-const stored = (release: string): string => fileOf(release, 'state');
+const textOf = ({ line }: Entry): string => line.join(' ');
+
+/** These lines read the stored history, former key and trusted hosts, and hand the stored ticket over. */
+const usesStoredFiles = (line: string): boolean =>
+  /^(?:geo|booth) .*(?:history|old\.conf|--node site-2|ticket-a --to)/.test(line);
+
+const formats = releasesWith('state');
+
+/** The release whose stored ring stands for that of `release`. */
+const formatOf = (release: string): string | undefined =>
+  releases.slice(0, releases.indexOf(release) + 1).findLast((one) => formats.includes(one));
+
+/** A line runs once, on the newest format, unless it uses the stored files. The part `all-releases` runs each on its own format. */
+const ringFor = (release: string, line: string): string | undefined =>
+  testsAllReleases || usesStoredFiles(line) ? formatOf(release) : formats.at(-1);
+
+/** Runs the lines and requests of the last release that has this format. */
+async function ask(ring: OpenedRing, format: string): Promise<Observed> {
+  const last = releases.findLast((release) => formatOf(release) === format) ?? format;
+  const asked = entriesOf(last, 'ring')
+    .map(textOf)
+    .filter((line) => ringFor(last, line) === format);
+  const requests = asked.filter((line) => /^[A-Z]/.test(line));
+  const lines = asked.filter((line) => /^(?:geo|booth)/.test(line));
+  return requests.length === 0
+    ? { entries: await observeLines(ring, distDirectory, lines), routes: [] }
+    : observe(ring, distDirectory, { lines, requests, awaitsFailingWebhook: true });
+}
 
 describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
-  describe.each(releasesToStart('state'))('%s, killed just now', (release) => {
-    const wroteNotes = release !== '213be57';
+  describe.each(formats)('%s, killed just now', (release) => {
+    const wroteNotes = release !== '0.1.0-first';
     let ring: OpenedRing;
     let observed: Observed;
     beforeAll(async () => {
-      ring = await placeRing(distDirectory, stored(release), 'same');
+      ring = await placeRing(distDirectory, filesOf(release, 'state'), 'same');
       if (wroteNotes) leaveNotes(ring);
       changeKey(ring);
       await startAll(ring);
-      const entries = entriesOf(release, 'ring').map(({ line }) => line.join(' '));
-      const requests = entries.filter((line) => /^[A-Z]/.test(line));
-      const lines = entries.filter((line) => /^(?:geo|booth)/.test(line));
-      observed = await observe(ring, distDirectory, {
-        lines,
-        requests,
-        awaitsFailingWebhook: true,
-      });
+      observed = await ask(ring, release);
     });
     afterAll(() => ring.remove());
 
@@ -132,7 +158,7 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
       expect(termsBack(release, ring)).toEqual([]);
     });
 
-    if (release === LAST_RELEASE) {
+    if (release === formats.at(-1)) {
       test.each(releases)('every route of %s has the same rights and fields', (earlier) => {
         expect(routesLost(readRoutes(readOf(earlier, 'routes.txt')), observed.routes)).toEqual([]);
       });
@@ -149,8 +175,18 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
       });
     }
 
-    test('commands and requests give the recorded answers', () => {
-      expect(lossesIn(release, entriesOf(release, 'ring'), observed.entries)).toEqual([]);
+    const isAskedHere = (other: string, entry: Entry): boolean =>
+      ringFor(other, textOf(entry)) === release;
+    test.each(
+      releases.filter((other) =>
+        entriesOf(other, 'ring').some((entry) => isAskedHere(other, entry)),
+      ),
+    )('commands and requests give the answers of %s', (other) => {
+      const entries = entriesOf(other, 'ring');
+      const losses = lossesIn(other, entries, answersIn(observed.entries, entries), (entry) =>
+        isAskedHere(other, entry),
+      );
+      expect(losses, losses.join('\n')).toEqual([]);
     });
 
     test('the history is whole, with all that was in it', async () => {

@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
+import { textOf, type Files } from './host-files.ts';
 import { clockNow, movedToNow, ofOtherBoot, type StoredClock } from './journal-clock.ts';
 import { addressOf, members, type MemberNumber, type Ports } from './ring.ts';
 
@@ -107,13 +108,13 @@ export function storeState(folder: string, ports: Ports, target: string): void {
 
 /** `boot`: whether the members seem to have been killed just now, or before this host was booted. */
 export function installState(
-  source: string,
+  source: Files,
   folder: string,
   { ports, boot }: { readonly ports: Ports; readonly boot: 'same' | 'other' },
 ): void {
-  const clock = JSON.parse(readFileSync(join(source, 'clock.json'), 'utf8')) as StoredClock;
-  for (const name of filesIn(source)) {
-    const text = readFileSync(join(source, name), 'utf8');
+  const clock = JSON.parse(textOf(source, 'clock.json')) as StoredClock;
+  for (const name of source.keys()) {
+    const text = textOf(source, name);
     const isJournal = name.endsWith('/journal');
     const own = asWritten.test(name) ? text : filled(text, folder, ports);
     const move = boot === 'same' ? movedToNow : ofOtherBoot;

@@ -7,7 +7,7 @@ import { actionsWithoutVolume, logged, takeActions } from './action-log.ts';
 import { cloud, labNeeds, lyon, operate, paris, SLOW } from './applied-ring.ts';
 
 /** The first release with `geo apply`. */
-const RELEASE = '1620335d';
+const RELEASE = '0.6.0';
 const NICE = '192.168.44.100';
 const names = [paris, lyon, cloud, 'nice'] as const;
 type Name = (typeof names)[number];

@@ -131,7 +131,7 @@ describeWith(needs, 'a ring with a database', () => {
 
   test('of 0.6.0 is upgraded and secured while a client writes, and loses no connection', async () => {
     const former = 'cluster3-node1';
-    const [old, hosts] = [await buildRelease('1620335d'), await makeDatabaseHosts(former)];
+    const [old, hosts] = [await buildRelease('0.6.0'), await makeDatabaseHosts(former)];
     onTestFinished(() => hosts.dispose());
     const install = (host: Name, programs: string) =>
       hosts.say(

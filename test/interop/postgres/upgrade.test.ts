@@ -29,8 +29,7 @@ const [one, two] = sites;
 const ROTATE = 'geo postgres rotate-password db';
 const HOME = '/usr/lib/geobooth-under-test';
 
-/** 1620335d is 0.6.0. */
-const releases = ['8a2e4991', '1620335d'] as const;
+const releases = ['0.1.0-third', '0.6.0'] as const;
 
 describeWith(needs, 'a database of an earlier release', () => {
   test.each(releases)(
@@ -49,7 +48,7 @@ describeWith(needs, 'a database of an earlier release', () => {
         hosts.sql(one, 'select pid, sync_state, pg_conf_load_time() from pg_stat_replication');
       const starts = () =>
         Promise.all(sites.map((site) => hosts.sql(site, 'select pg_postmaster_start_time()')));
-      const hasFloors = release !== '8a2e4991';
+      const hasFloors = release !== '0.1.0-third';
       const upgrade = async (host: Name) => {
         const before = [await replication(), await starts()];
         await install(host, distDirectory);

@@ -1,6 +1,6 @@
 /** The rules by which the sites change their password and their key. */
 import { createHmac } from 'node:crypto';
-import { cpSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { openJson, sealJson } from '../../../../core/host/sealed-json.ts';
@@ -35,7 +35,8 @@ import {
   openOrder,
   sealForKeepers,
 } from '../../../../site/data/postgres/server/sealed-notes.ts';
-import { fileOf, releasesWith } from '../../../released/releases.ts';
+import { writeFiles } from '../../../released/host-files.ts';
+import { filesOf, releasesWith } from '../../../released/releases.ts';
 
 const secret = (serial: number) => ({
   serial,
@@ -255,8 +256,8 @@ describe.each(releasesWith('database'))('the record of %s', (release) => {
   const copy = () => {
     const stateDir = mkdtempSync(`${tmpdir()}/geobooth-`);
     onTestFinished(() => rmSync(stateDir, { recursive: true }));
-    const stored = fileOf(release, 'database/cluster1-node1/var-lib-geobooth/booth/postgres');
-    cpSync(stored, `${stateDir}/postgres`, { recursive: true });
+    const stored = filesOf(release, 'database/cluster1-node1/var-lib-geobooth/booth/postgres');
+    writeFiles(`${stateDir}/postgres`, stored);
     return { stateDir, before: recordIn(stateDir) };
   };
 

@@ -1,0 +1,65 @@
+<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="5" num_updates="17" admin_epoch="0" cib-last-written="Fri Jan  1 02:45:41 2027" have-quorum="1" dc-uuid="1">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="cib-bootstrap-options">
+        <nvpair id="cib-bootstrap-options-have-watchdog" name="have-watchdog" value="false"/>
+        <nvpair id="cib-bootstrap-options-cluster-infrastructure" name="cluster-infrastructure" value="geobooth"/>
+        <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="false"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="1" uname="@host@"/>
+    </nodes>
+    <resources>
+      <primitive id="web" class="ocf" type="dummy" provider="geobooth">
+        <instance_attributes id="web-instance_attributes">
+          <nvpair id="web-instance_attributes-state" name="state" value="@folder@/1/web"/>
+        </instance_attributes>
+        <operations>
+          <op name="monitor" interval="10s" timeout="20s" id="web-monitor-interval-10s"/>
+          <op name="start" interval="0s" timeout="20s" id="web-start-interval-0s"/>
+          <op name="stop" interval="0s" timeout="20s" id="web-stop-interval-0s"/>
+        </operations>
+      </primitive>
+      <primitive id="slow" class="ocf" type="dummy" provider="geobooth">
+        <instance_attributes id="slow-instance_attributes">
+          <nvpair id="slow-instance_attributes-op_sleep" name="op_sleep" value="3"/>
+          <nvpair id="slow-instance_attributes-state" name="state" value="@folder@/1/slow"/>
+        </instance_attributes>
+        <operations>
+          <op name="monitor" interval="10s" timeout="20s" id="slow-monitor-interval-10s"/>
+          <op name="start" interval="0s" timeout="20s" id="slow-start-interval-0s"/>
+          <op name="stop" interval="0s" timeout="20s" id="slow-stop-interval-0s"/>
+        </operations>
+      </primitive>
+    </resources>
+    <constraints>
+      <rsc_ticket ticket="ticket-a" rsc="web" id="ticket-ticket-a-web"/>
+      <rsc_ticket ticket="ticket-c" rsc="slow" id="ticket-ticket-c-slow"/>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="1" uname="@host@" in_ccm="true" crmd="online" join="member" expected="member" crm-debug-origin="geobooth">
+      <lrm id="1">
+        <lrm_resources>
+          <lrm_resource id="slow" type="dummy" class="ocf" provider="geobooth">
+            <lrm_rsc_op id="slow_last_failure_0" operation_key="slow_monitor_0" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="2:1:7:2ccf4f53ceab6d91" transition-magic="0:0;2:1:7:2ccf4f53ceab6d91" exit-reason="" on_node="@host@" call-id="2" rc-code="0" op-status="0" interval="0" last-rc-change="1798771571" exec-time="31" queue-time="0" op-digest="eee3b5220c6534ea6861838a8baff295"/>
+            <lrm_rsc_op id="slow_last_0" operation_key="slow_monitor_0" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="2:1:7:2ccf4f53ceab6d91" transition-magic="0:0;2:1:7:2ccf4f53ceab6d91" exit-reason="" on_node="@host@" call-id="2" rc-code="0" op-status="0" interval="0" last-rc-change="1798771571" exec-time="31" queue-time="0" op-digest="eee3b5220c6534ea6861838a8baff295"/>
+            <lrm_rsc_op id="slow_monitor_10000" operation_key="slow_monitor_10000" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="3:2:0:2ccf4f53ceab6d91" transition-magic="0:0;3:2:0:2ccf4f53ceab6d91" exit-reason="" on_node="@host@" call-id="3" rc-code="0" op-status="0" interval="10000" last-rc-change="1798771571" exec-time="60" queue-time="0" op-digest="50d065f548e2f457c7f08cce3de9945b"/>
+          </lrm_resource>
+          <lrm_resource id="web" type="dummy" class="ocf" provider="geobooth">
+            <lrm_rsc_op id="web_last_failure_0" operation_key="web_monitor_0" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="1:1:7:2ccf4f53ceab6d91" transition-magic="0:0;1:1:7:2ccf4f53ceab6d91" exit-reason="" on_node="@host@" call-id="1" rc-code="0" op-status="0" interval="0" last-rc-change="1798771571" exec-time="42" queue-time="0" op-digest="8c625cf87d1c904f0b8f83bb49c259e8"/>
+            <lrm_rsc_op id="web_last_0" operation_key="web_monitor_0" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="1:1:7:2ccf4f53ceab6d91" transition-magic="0:0;1:1:7:2ccf4f53ceab6d91" exit-reason="" on_node="@host@" call-id="1" rc-code="0" op-status="0" interval="0" last-rc-change="1798771571" exec-time="42" queue-time="0" op-digest="8c625cf87d1c904f0b8f83bb49c259e8"/>
+            <lrm_rsc_op id="web_monitor_10000" operation_key="web_monitor_10000" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="4:3:0:2ccf4f53ceab6d91" transition-magic="0:0;4:3:0:2ccf4f53ceab6d91" exit-reason="" on_node="@host@" call-id="4" rc-code="0" op-status="0" interval="10000" last-rc-change="1798771571" exec-time="24" queue-time="0" op-digest="a4de9889fc41e38428f701e0595282af"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <tickets>
+      <ticket_state id="ticket-a" granted="true" owner="424701466" expires="1798771623" term="2" booth-cfg-name="ring" last-granted="1798771549" colour="red"/>
+      <ticket_state id="ticket-b" granted="false" owner="5848992" expires="1798771550" term="1" booth-cfg-name="ring"/>
+      <ticket_state id="ticket-c" granted="true" owner="424701466" expires="1798771623" term="1" booth-cfg-name="ring" last-granted="1798771550"/>
+      <ticket_state id="ticket-d" granted="false" owner="0" expires="1798771578" term="0" booth-cfg-name="ring"/>
+    </tickets>
+  </status>
+</cib>
