@@ -56,7 +56,7 @@ describeWith(needs, 'a database of 0.8.1', () => {
     'is secured without a restart, and not before all sites can',
     { timeout: 600_000 },
     async () => {
-      const [old, hosts] = [await buildRelease('6a9159b0'), await makeDatabaseHosts()];
+      const [old, hosts] = [await buildRelease('0.8.1'), await makeDatabaseHosts()];
       onTestFinished(() => hosts.dispose());
       const install = (host: Name, programs: string) =>
         hosts.say(

@@ -18,7 +18,7 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { boot, type Container } from '../container.ts';
 import { freshHosts, systemOf, type FreshHosts, install, makePackage } from '../hosts.ts';
 
-const RELEASED = '213be57';
+const RELEASED = '0.1.0-first';
 const [one, two, arbitrator] = ['cluster1-node1', 'cluster2-node1', 'arbitrator-node'] as const;
 const STORY_MS = 1_800_000;
 const patience = { timeoutMs: 240_000, everyMs: 500 };
