@@ -75,13 +75,14 @@ describe('imports', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('core names PostgreSQL only where it keeps released codes, routes and fields', () => {
+  test('core names PostgreSQL only in released codes, routes and fields, and in its list of agents', () => {
     const released = [
       'core/api/postgres-offer.ts',
       'core/api/routes.ts',
       'core/base/codes.ts',
       'core/base/data-kind-name.ts',
       'core/base/kill-target.ts',
+      'core/cluster/scheduler/ticket-loss/replication.ts',
       'core/daemon/http/routes/services.ts',
       'core/host/state-files.ts',
       'core/ring/member/keeper-report.ts',

@@ -23,6 +23,8 @@ import { unreachedFinding } from './unreached-members.ts';
 import { witnessFindings } from './witness-findings.ts';
 
 export interface RingState extends RingVotes {
+  /** No ticket has ever been granted. */
+  readonly isNew: boolean;
   /** False: all tickets are manual, and work without a quorum. */
   readonly needsQuorum: boolean;
   /** Why the others refuse the messages of this host; null: they do not, or they are to blame. */
@@ -43,6 +45,7 @@ export function ringState(knowledge: RingKnowledge): RingState {
   const needsQuorum = tickets.length === 0 || tickets.some(({ mode }) => mode === 'automatic');
   return {
     ...votes,
+    isNew: tickets.every(({ term }) => term === 0),
     needsQuorum,
     unheld: unheldTickets(knowledge, votes),
     ownFault,

@@ -7,7 +7,7 @@ import type { LogEvent } from '../../base/log-event.ts';
 import type { Moment } from '../member/model.ts';
 import { lossText, type RingState } from './ring-findings.ts';
 import { ownFaultText } from './own-fault.ts';
-import { contactAgoMs, type SeenMember } from '../readiness/reachability.ts';
+import { contactAgoMs, hasNeverJoined, type SeenMember } from '../readiness/reachability.ts';
 import { NO_QUORUM_NEEDED, toleranceText } from './tolerance.ts';
 
 export interface RingWatch {
@@ -45,7 +45,8 @@ export function watchRing(
 ): { readonly watch: RingWatch; readonly events: readonly LogEvent[] } {
   const seen = ring.seen.map((one) => {
     const last = before.members.get(one.address) ?? unchanged;
-    const isLost = !ring.present.includes(one);
+    // While a ring is set up, a host that has yet to join is no loss.
+    const isLost = !ring.present.includes(one) && !(ring.isNew && hasNeverJoined(one));
     const isBlameless = ring.ownFault?.against.includes(one) === true;
     const now = { isLost, isBlameless, moment, delayMs: options.delayMs };
     return { one, last, next: follow(last, one, now) };

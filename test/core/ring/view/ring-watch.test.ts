@@ -33,6 +33,13 @@ test('a member that stays away is lost, and back when it stays', () => {
   ]);
 });
 
+test('a host that has not joined is lost only once a ticket has been granted', () => {
+  const members = { 3: { ...silent(0), agoMs: null, isGeobooth: false } };
+  const ticket = { term: 0, state: 'unknown', leader: null } as const;
+  expect(latest(...repeat(6, { members, ticket }))).toEqual([]);
+  expect(latest(...repeat(6, { members }))).toEqual([expect.stringContaining('member-lost')]);
+});
+
 test('a shaky connection is no loss', () => {
   const shaky = [...repeat(3, noArbitrator), undefined];
   expect(latest(...shaky, ...shaky, ...shaky)).toEqual([]);
