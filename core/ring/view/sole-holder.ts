@@ -76,7 +76,7 @@ export function soleHolderFindings(facts: Facts): readonly Finding[] {
       finding(
         'without-quorum',
         site,
-        `no other site starts the service while ${site} holds the ticket as a manual one; to return to automatic failover, run there: ${revoke(site)} && geo booth ticket update ${ticket} mode=automatic && geo booth reload && geo grant ${ticket} ${site}`,
+        `no other site starts the service while ${site} holds the ticket as a manual one; to return to automatic failover, run there: ${revoke(site)} && geo booth ticket update ${ticket} mode=automatic && geo booth reload && geo grant ${ticket} ${site} && geo booth sync --activate`,
       ),
     ];
   const others = rivals.join(' and ');

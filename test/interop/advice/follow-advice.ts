@@ -29,6 +29,8 @@ export interface Advice {
   readonly isForEach?: true;
   /** The host that the text describes instead of naming it, such as "the copy". */
   readonly described?: string;
+  /** An option that the text tells the operator to add in this case. */
+  readonly adds?: string;
   readonly endsWithinMs?: number;
   readonly input?: string;
   /** The line that prints the advice, if it is not plain `geo status` or `geo doctor`. */
@@ -167,6 +169,7 @@ export async function followAdvice(
   const [{ entry }] = found;
   console.log(`${reader} prints:\n${entry}`);
   for (const [asked] of [first, afterwards].filter(Boolean)) expect(oneLine(entry)).toMatch(asked);
+  if (advice.adds !== undefined) expect(oneLine(entry)).toContain(`add ${advice.adds}`);
   await first?.[1]();
   let output = '';
   const steps = (advice.isForEach ? found : found.slice(0, 1)).flatMap((printed) =>
@@ -175,7 +178,11 @@ export async function followAdvice(
   for (const { printed, step } of steps) {
     const host = hostFor(ring, step, printed, { reader, described: advice.described });
     const line = step.command.replaceAll(/\b[A-Z][A-Z-]+\b/g, (word) => fill[word] ?? word);
-    const { code, stdout, stderr } = await ring.hosts.run(host, line, advice.input);
+    const { code, stdout, stderr } = await ring.hosts.run(
+      host,
+      `${line} ${advice.adds ?? ''}`,
+      advice.input,
+    );
     const all = `${stdout}${stderr}`;
     if (shows === undefined) expect(code, `${entry}\n${host}: ${line}\n${all}`).toBe(0);
     else expect(oneLine(all), `${host}: ${line}`).toMatch(shows);

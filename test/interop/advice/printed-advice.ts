@@ -34,7 +34,7 @@ export function stepsIn(entry: string): PrintedStep[] {
   return clauses.flatMap((clause) => {
     const [, lead = '', command] = STEP.exec(clause) ?? [];
     const named =
-      /\bon (any member|this host|\S+)$|\b(?:run|undo it) (there)$|\b(?:at|on) ((?:a|the) (?:member|host|copy|primary))\b/.exec(
+      /\bon (any member|this host|\S+)$|\b(?:run|undo it) (there)$|\b(?:at|on) ((?:a|the) (?:member|host|copy|holder|primary))\b/.exec(
         lead,
       );
     const host = named?.slice(1).find(Boolean) ?? null;

@@ -135,7 +135,7 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
   }) => ({
     problem: 'revoke-unknown',
     runs: 'geo grant',
-    says: /--force/,
+    adds: '--force',
     at: standby,
     left: [standby, arbitrator],
     provoke: async () => {
@@ -173,7 +173,8 @@ declareTable(['nft'], 'the advice for manual tickets', serviceLab('mode=manual')
     runs: 'geo revoke',
     source: 'doctor',
     says: /manual-ticket/,
-    fill: { TICKET: 'db', SITE: ring.holder },
+    fill: { TICKET: 'db' },
+    described: ring.holder,
     endsAt: ring.holder,
     changesRing: true,
   }),

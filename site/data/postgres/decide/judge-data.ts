@@ -37,14 +37,14 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
 }
 
 /** A site that is behind may still have more of the commits than the holder. */
-function choiceAtHolder(ticket: string, { others }: RingRecord, own: Wal): string {
+function choiceAtHolder(ticket: string, { self, others }: RingRecord, own: Wal): string {
   const better = others.find(
     ({ isBehind, note }) =>
       isBehind && note?.wal && isLater(note.wal, own) && includes(note.wal, own),
   );
   const loss =
     better === undefined
-      ? `accept their loss here: geo postgres primary ${ticket} --restored`
+      ? `accept their loss on ${self.address}: geo postgres primary ${ticket} --restored`
       : `accept the loss of the newest ones at ${better.address}, which has more than this site: geo revoke ${ticket} && geo grant ${ticket} ${better.address} --force`;
   return `; bring back a site that has them, or ${loss}`;
 }
@@ -77,7 +77,7 @@ function faultFinding(round: KeeperRound, { fault, detail }: DataFault): KeeperF
     ? { code: 'data-restored', message: detail, next: `geo postgres standby ${ticket}` }
     : {
         code: 'data-restored',
-        message: `${detail}; to continue from it, and discard all later commits: geo postgres primary ${ticket} --restored`,
+        message: `${detail}; to continue from it, and discard all later commits, run there: geo postgres primary ${ticket} --restored`,
       };
 }
 

@@ -123,7 +123,7 @@ function isWaitingForAnswers(round: KeeperRound): boolean {
   round.isEager = false;
   round.obstacles.push({
     code: 'database-stalled',
-    message: `the promotion waits for the keeper at ${addresses.join(', ')}, which may have later commits; see its log, or continue without it: geo postgres primary ${round.setup.ticket} --restored`,
+    message: `the promotion waits for the keeper at ${addresses.join(', ')}, which may have later commits; see its log, or to continue without it, run at the holder: geo postgres primary ${round.setup.ticket} --restored`,
   });
   return true;
 }

@@ -71,9 +71,9 @@ export function withTransfer(
     return objection;
   const left = sizeText(source.wal.end - data.wal.end);
   const choice =
-    (ring?.token ?? null) === null
+    ring === null || ring.token === null
       ? ''
-      : `; only if that does not advance, accept their loss here: geo postgres primary ${setup.ticket} --restored`;
+      : `; only if that does not advance, accept their loss on ${ring.self.address}: geo postgres primary ${setup.ticket} --restored`;
   return {
     ...objection,
     message: `the keeper is fetching later commits from ${source.site.address}, and still lacks ${left} of WAL${choice}`,
