@@ -1,8 +1,8 @@
 /** Folds a text that suggests commands, so that each of them can be copied from the screen. */
 import { folded, foldedCommand } from './wrap-lines.ts';
 
-/** A command follows a colon, and ends with its clause. "geo apply has stopped it" is a sentence. */
-export const SUGGESTED_COMMAND = /(?<=: )(geo (?!\w+ has )[^;]+)/g;
+/** A command follows a colon, and ends with its clause, outside of parentheses. "geo apply has stopped it" is a sentence. */
+export const SUGGESTED_COMMAND = /(?<=: )(geo (?!\w+ has )[^;()]+)(?=;|$)/g;
 
 /**
  * Each command gets lines of its own. Folded like a sentence, its first line alone would be another command, for

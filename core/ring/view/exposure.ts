@@ -68,7 +68,7 @@ const texts = {
   ],
   'manual-ticket': [
     'a ticket is manual, and making it automatic interrupts its service',
-    `geo revoke TICKET && ${updateCommand('TICKET', 'mode=automatic')} && geo grant TICKET SITE`,
+    `on the holder: geo revoke TICKET && ${updateCommand('TICKET', 'mode=automatic')} && geo grant TICKET`,
   ],
   'short-acquire-after': [
     'acquire-after is shorter than the stops',
