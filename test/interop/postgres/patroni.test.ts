@@ -25,7 +25,7 @@ const OWN_FOLDER = '/var/lib/postgresql/patroni';
 const DETACHED = '>>/var/log/postgresql/output.log 2>&1 </dev/null &';
 
 /** No systemd runs here. Debian's unit signals only Patroni itself, and waits for it. */
-const standIns = `cd /; sudo() { "$@"; }
+const standIns = `cd /; sudo() { if [ "$1" = -u ]; then runuser -u "$2" -- "\${@:3}"; else "$@"; fi; }
 systemctl() { pid=$(pgrep -ox patroni); kill $pid; while ps -o stat= $pid | grep -qv Z; do sleep 0.2; done; }
 `;
 
