@@ -93,6 +93,6 @@ const monitorNotice = ({ primitive: { id, operations }, inBundle }: Member): rea
         {
           code: 'not-monitored',
           message: `${id} was started, but has no monitor that would notice a failure`,
-          next: `geo resource op add ${id} monitor interval=10s`,
+          next: `geo resource op add ${id} monitor interval=10s${operations.some(isMonitor) ? ' --force' : ''}`,
         },
       ];

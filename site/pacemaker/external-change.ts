@@ -29,7 +29,7 @@ export function changedThere(
 
 const runsNowhere = (ticket: string): Contradiction => ({
   code: 'revoked-in-cluster',
-  message: `no site runs the resources of ${ticket}: this site holds the ticket, but somebody revoked it in the Pacemaker cluster here; to free it for another site: geo revoke ${ticket}`,
+  message: `no site runs the resources of ${ticket}: this site holds the ticket, but somebody revoked it in the Pacemaker cluster here; to free it for a grant to another site, run at the holder: geo revoke ${ticket}`,
   next: `crm_ticket --ticket ${ticket} --grant --force`,
 });
 

@@ -50,7 +50,7 @@ function withoutNewest(versions: readonly Version[]): string {
   const groups = versions.map(
     ({ addresses, config }) => `${addresses.join(' and ')} with ${shortPrint(config.running)}`,
   );
-  return `members use ${String(versions.length)} different versions of booth.conf: ${groups.join(', ')}${lines}; on a member that has the right one, run: geo booth sync --activate`;
+  return `members use ${String(versions.length)} different versions of booth.conf: ${groups.join(', ')}${lines}; on a member that has the right one, run: geo booth sync --activate --force`;
 }
 
 /** `sha256:1a2b3c4d`: enough to tell the versions of a ring apart. */

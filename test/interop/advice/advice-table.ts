@@ -17,8 +17,8 @@ export interface AdviceLab extends AdvisedRing {
   readonly sites: readonly [string, string];
   /** The hosts on which the service runs now. */
   readonly serving: () => Promise<readonly string[]> | readonly string[];
-  /** `serving` costs so little that it can be checked all the time. */
-  readonly isWatched?: boolean;
+  /** The same, if it costs so little that it can be checked all the time. */
+  readonly servingNow?: () => readonly string[];
   /** Returns the ring to its first state, faster than a new one could be made. */
   readonly reset?: () => Promise<void>;
 }
@@ -84,8 +84,8 @@ async function runRow(lab: AdviceLab, rowFor: Table[string]): Promise<boolean> {
   const row = rowFor({ ...lab, holder, standby, say: lab.hosts.say, follow });
   const { at = lab.members.at(-1), left = lab.members } = row;
   let mostServing = 0;
-  const timer = setInterval(async () => {
-    if (lab.isWatched) mostServing = Math.max(mostServing, (await lab.serving()).length);
+  const timer = setInterval(() => {
+    mostServing = Math.max(mostServing, lab.servingNow?.().length ?? 0);
   }, 50);
   try {
     await row.provoke?.();

@@ -72,7 +72,7 @@ declareTable(['faketime'], 'the fixes of geo doctor', serviceLab(), {
         cat /run/key.pem /run/old.pem >api-identity.pem`,
       ),
     afterwards: [
-      /geo host auth/,
+      /geo token create --right administer": geo host auth/,
       async () => {
         for (const site of sites)
           await say(
@@ -98,20 +98,17 @@ declareTable(['faketime'], 'the fixes of geo doctor', serviceLab(), {
     },
     changesRing: true,
   }),
-  'a removed host still has its tokens': (ring) => ({
+  'a member was removed by hand, and knows the key': (ring) => ({
     problem: 'security',
     runs: 'geo booth secure',
     source: 'doctor',
     at: ring.holder,
     provoke: async () => {
       await addSecondArbitrator(ring);
-      await ring.say(ring.standby, 'geo booth stop');
-      await ring.say(ring.holder, `geo booth member remove ${addresses.client} --force`);
       await ring.say(
-        'client',
-        'geo booth stop && geo booth disable && geo booth destroy && rm -r /var/lib/geobooth/*',
+        ring.holder,
+        `sed -i /${addresses.client}/d ${CONF} && geo booth sync --activate`,
       );
-      await ring.say(ring.standby, 'geo booth start');
     },
     changesRing: true,
   }),

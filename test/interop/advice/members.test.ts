@@ -135,8 +135,9 @@ declareTable(['faketime', 'nft'], 'the advice for members', serviceLab(), {
   'a member uses another port': ({ say, standby }) => ({
     problem: 'port-differs',
     runs: 'geo booth restart',
-    provoke: () => say(standby, `sed -i 's/^port.*/port = 9930/' ${CONF} && geo booth restart`),
+    provoke: () => say(standby, `sed -i '1i port = 9930' ${CONF} && geo booth restart`),
     first: [/set port = 9929/, () => say(standby, `sed -i 's/^port.*/port = 9929/' ${CONF}`)],
+    restore: () => say(standby, 'geo booth sync --activate'),
   }),
   'the clock of a member is 2 minutes ahead': (ring) => ({
     problem: 'clock-differs',

@@ -113,6 +113,7 @@ declareTable(['pacemaker', 'ocf-agents'], 'the advice for a Pacemaker site', pac
   'the ticket was revoked in the cluster, and is to go to another site': (ring) => ({
     problem: 'revoked-in-cluster',
     runs: 'geo revoke',
+    described: node,
     provoke: () => revokeInCluster(ring),
     afterwards: [/another site/, () => ring.say(arbitrator, `geo grant db ${embedded}`)],
     endsAt: embedded,

@@ -1,8 +1,15 @@
 /** The advice for problems of the resources at an embedded site. */
 import { waitUntil } from '../../support/wait-until.ts';
-import { declareTable } from './advice-table.ts';
+import { declareTable, type Situation } from './advice-table.ts';
 import { PATIENCE } from './follow-advice.ts';
 import { LOCAL_CONF, replaceProgram, serviceLab, STATE, TIMES } from './service-lab.ts';
+
+async function failTwice({ say, holder, serving }: Situation): Promise<void> {
+  for (let count = 0; count < 2; count += 1) {
+    await say(holder, 'rm /run/svc');
+    await waitUntil('a restart', () => serving().length > 0, PATIENCE);
+  }
+}
 
 declareTable([], 'the advice for resources', serviceLab(), {
   'the site is in standby': ({ say, standby }) => ({
@@ -57,25 +64,22 @@ declareTable([], 'the advice for resources', serviceLab(), {
     says: /cannot run/,
     first: [/fix/, () => say(holder, 'rm /run/fail')],
   }),
-  'the service is down, and the other site can run it': ({ say, holder, standby }) => ({
-    problem: 'service-down',
+  'the service keeps failing, and the other site can run it': (ring) => ({
+    problem: 'service-failing',
     runs: 'geo move',
     source: 'first lines',
-    says: /DOWN at/,
-    provoke: () => say(holder, 'geo node standby'),
-    endsAt: standby,
-    restore: () => say(holder, 'geo node unstandby'),
+    says: /but svc has failed/,
+    provoke: () => failTwice(ring),
+    endsAt: ring.standby,
+    restore: () => ring.say(ring.holder, 'geo resource cleanup'),
   }),
-  'a resource has failed repeatedly at the former holder': ({ say, holder, standby, serving }) => ({
+  'a resource has failed repeatedly at the former holder': (ring) => ({
     problem: 'resource-failed',
     runs: 'geo resource cleanup',
     says: /has failed \d+ times/,
     provoke: async () => {
-      for (const _ of [1, 2]) {
-        await say(holder, 'rm /run/svc');
-        await waitUntil('a restart', () => serving().length > 0, PATIENCE);
-      }
-      await say(holder, `geo move db ${standby}`);
+      await failTwice(ring);
+      await ring.say(ring.holder, `geo move db ${ring.standby}`);
     },
   }),
   'a resource does not stop': ({ say, holder }) => ({
@@ -189,15 +193,12 @@ declareTable([], 'the advice for resources', serviceLab(), {
         await say(holder, `echo 'self-fence = /bin/false' >>${LOCAL_CONF} && geo booth restart`);
         await say(
           holder,
-          'geo resource update svc op stop timeout=4s on-fail=fence --force && echo stop >/run/fail && rm /run/svc',
+          'geo property set stonith-enabled=true && geo resource update svc op stop timeout=4s on-fail=fence --force && echo stop >/run/fail && rm /run/svc',
         );
       },
       afterwards: [/switch this host off/, () => hosts.cutPower(holder)],
       left: members.filter((host) => host !== holder),
-      restore: async () => {
-        hosts.write(holder, 'etc-booth/booth.local.conf', '');
-        await hosts.restorePower(holder);
-      },
+      changesRing: true,
     };
   },
 });

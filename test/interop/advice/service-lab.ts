@@ -45,7 +45,8 @@ export function serviceLabOf(
       return false;
     }
   };
-  return { hosts, hostOf, members, sites, serving: () => sites.filter(serves), isWatched: true };
+  const serving = () => sites.filter(serves);
+  return { hosts, hostOf, members, sites, serving, servingNow: serving };
 }
 
 export const serviceLab =
@@ -71,6 +72,7 @@ export async function withReset(lab: AdviceLab): Promise<AdviceLab> {
   const reset = async () => {
     await Promise.all([...hostNames, 'client'].map(hosts.cutPower));
     await onDisks(`rm -r ${KEPT}; cp -a first/. .`);
+    await runOrThrow('bash', ['-ec', `cd ${hosts.folderOf('client')}; rm -r ${KEPT}`]);
     await Promise.all([...hostNames, 'client'].map(hosts.restorePower));
   };
   return { ...lab, reset };

@@ -112,7 +112,7 @@ export function certificateCheck(path: string): readonly Diagnosis[] {
     return [];
   }
   if (endEpochMs > Date.now()) return [];
-  const message = `the HTTPS certificate of this host expired at ${localTimeText(endEpochMs)}: curl and load balancers may refuse it; geo still accepts it; create a new one, then run on each other member: geo host auth ${address}`;
+  const message = `the HTTPS certificate of this host expired at ${localTimeText(endEpochMs)}: curl and load balancers may refuse it; geo still accepts it; create a new one, then run on each other member, with a token of this host from "geo token create --right administer": geo host auth ${address}`;
   const remedy = `rm ${path} && geo booth restart`;
   return [bad('certificate', 'warning', message, remedy)];
 }

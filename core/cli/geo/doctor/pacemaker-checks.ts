@@ -39,7 +39,8 @@ const stopMonitorChecks = (
       'stop-monitor',
       'notice',
       `nothing would notice if ${resource} were started by hand while another site holds its ticket`,
-      `geo resource op add ${resource} monitor ${[...options].map((pair) => pair.join('=')).join(' ')}`,
+      // As in pcs, a second monitor needs --force.
+      `geo resource op add ${resource} monitor ${[...options].map((pair) => pair.join('=')).join(' ')} --force`,
     ),
   );
 

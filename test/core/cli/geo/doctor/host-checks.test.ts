@@ -57,7 +57,7 @@ test('geo doctor tells of a certificate that has expired, which geo itself accep
       {
         severity: 'warning',
         message: expect.stringMatching(
-          /expired at 2020-01-0.* on each other member: geo host auth /,
+          /expired at 2020-01-0.* on each other member.*: geo host auth /,
         ),
         next: `rm ${path} && geo booth restart`,
       },
