@@ -62,14 +62,7 @@ export function verdictLeftAlone(left: LeftAlone): Verdict {
     const text = `stopping here: ${resource} may still run; the guard could not stop it at ${act.at}${fence}`;
     return { state: 'stopping', weight: 'error', text };
   }
-  if (running.length > 0 && stopsAt === null) {
-    const text = `may still run here (${running.join(', ')}), and no guard is about to stop it: ${daemon}`;
-    return { state: 'unknown', weight: 'error', text };
-  }
-  if (running.length > 0 && stopsAt !== null) {
-    const text = `still runs here until ${stopsAt} (${running.join(', ')}): ${daemon}`;
-    return { state: 'up', weight: 'error', text };
-  }
+  if (running.length > 0) return stillRunning(running.join(', '), stopsAt, daemon);
   // The ticket was held here, and what has started since the last write is unknown.
   if (act === null && stopsAt !== null && tied.length > 0) {
     const text = `may still run here until ${stopsAt} (${tied.join(', ')}): ${daemon}`;
@@ -77,6 +70,15 @@ export function verdictLeftAlone(left: LeftAlone): Verdict {
   }
   const stop = act === null ? '' : `: the guard stopped ${act.stopped.join(', ')} at ${act.at}`;
   const text = `nothing runs here${stop}; ${daemon}; another site may hold the ticket`;
+  return { state: 'unknown', weight: 'error', text };
+}
+
+function stillRunning(resources: string, stopsAt: string | null, daemon: string): Verdict {
+  if (stopsAt !== null) {
+    const text = `still runs here until ${stopsAt} (${resources}): ${daemon}`;
+    return { state: 'up', weight: 'error', text };
+  }
+  const text = `may still run here (${resources}), and no guard is about to stop it: ${daemon}`;
   return { state: 'unknown', weight: 'error', text };
 }
 

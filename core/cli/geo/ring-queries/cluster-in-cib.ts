@@ -45,7 +45,7 @@ export async function readEmbeddedCib(
   const root = readXml(told?.document ?? readText(path, XML_MAX_CHARACTERS), path);
   if (!root.ok) return root;
   const nowEpochS = Math.floor(Date.now() / 1000);
-  if (told === null && doubts === undefined && isFromEarlierBoot(stateDir))
+  if (told === null && isFromEarlierBoot(stateDir))
     return ok(afterBoot(root.value, path, nowEpochS));
   const { cib } = readCib(root.value, momentHere(nowEpochS));
   const guard = told === null ? await guardSince(stateDir, file.mtimeMs) : null;

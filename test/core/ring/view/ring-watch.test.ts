@@ -34,7 +34,7 @@ test('a member that stays away is lost, and back when it stays', () => {
 });
 
 test('a host that has not joined is lost only once a ticket has been granted', () => {
-  const members = { 3: { ...silent(0), agoMs: null, isGeobooth: false } };
+  const members = { 3: { ...silent(0), agoMs: null } };
   const ticket = { term: 0, state: 'unknown', leader: null } as const;
   expect(latest(...repeat(6, { members, ticket }))).toEqual([]);
   expect(latest(...repeat(6, { members }))).toEqual([expect.stringContaining('member-lost')]);

@@ -264,14 +264,17 @@ describe.each(releasesWith('database'))('the record of %s', (release) => {
   test('keeps everything else through a rotation', () => {
     const { stateDir, before } = copy();
     const first = keyringOf(before);
-    expect(first.current).toEqual({ serial: 0, password: before.offer.password });
-    storeKeyring(stateDir, 'db', withSecret(first, secret(1)));
-    expect(readRecord(stateDir, 'db')?.offer).toEqual({ ...before.offer, next: secret(1) });
-    storeKeyring(stateDir, 'db', keyring(1));
+    // Records from before 0.9.0 have only a password.
+    const { serial = 0, password, key } = before.offer;
+    expect(first.current).toEqual({ serial, password, key });
+    const next = secret(serial + 1);
+    storeKeyring(stateDir, 'db', withSecret(first, next));
+    expect(readRecord(stateDir, 'db')?.offer).toEqual({ ...before.offer, next });
+    storeKeyring(stateDir, 'db', keyring(serial + 1));
     const after = recordIn(stateDir);
-    expect(after.offer).toEqual({ ...before.offer, ...secret(1) });
+    expect(after.offer).toEqual({ ...before.offer, ...next });
     expect([after.pgdata, after.starter]).toEqual([before.pgdata, before.starter]);
-    expect(keyringOf(after)).toEqual(keyring(1));
+    expect(keyringOf(after)).toEqual(keyring(serial + 1));
     expect(statSync(recordPath(stateDir, 'db')).mode & 0o777).toBe(0o600);
   });
 
@@ -292,6 +295,7 @@ describe.each(releasesWith('database'))('the record of %s', (release) => {
     // The key of the ring vouches only for what an earlier release reports.
     expect(findOffer(elsewhere)).toBeNull();
     const sealed = sealJson(before.offer, offerKey(loaded.value));
-    expect(findOffer({ ...elsewhere, sealed })).toEqual(before.offer);
+    const isEarlier = before.offer.key === undefined;
+    expect(findOffer({ ...elsewhere, sealed })).toEqual(isEarlier ? before.offer : null);
   });
 });
