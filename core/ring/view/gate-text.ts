@@ -31,7 +31,7 @@ export function pauseText({ ticket, seen, standby }: PauseFacts): string | null 
   if (ticket.leader !== null && ticket.leader !== site)
     return `${site} ${what}${silence}, so the service may still run there`;
   const target = standby.find((address) => address !== site) ?? 'SITE';
-  return `${site} ${what}${silence}; only if ${site} is lost and nothing runs there: ${forcedGrant(ticket.ticket, target)}`;
+  return `${site} ${what}${silence}; only if ${site} is lost, its lease has expired, and nothing runs there: ${forcedGrant(ticket.ticket, target)}`;
 }
 
 export const forcedGrant = (ticket: string, site: string): string =>

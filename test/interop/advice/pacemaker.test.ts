@@ -48,6 +48,12 @@ async function pacemakerLab(register: (hosts: DatabaseHosts) => void): Promise<A
     () => hosts.say(node, 'ss -Hltn sport 9929 | grep LISTEN'),
     PATIENCE,
   );
+  // The arbitrator has joined while nothing answered at the address of this site.
+  await hosts.say(
+    node,
+    `geo host auth ${addresses[arbitrator]}`,
+    await hosts.say(arbitrator, 'geo token create --right administer 2>/dev/null'),
+  );
   await hosts.say(embedded, 'geo grant db -w');
   return {
     ...serviceLabOf(hosts),

@@ -101,14 +101,14 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
     runs: 'geo postgres standby',
     provoke: () => say(standby, `rm ${DATA}.geobooth/pgpass`),
   }),
-  'the standby has the data of another database': (ring) => ({
+  'an interrupted copy has left the data of another database': (ring) => ({
     problem: 'copy-unusable',
     runs: 'geo postgres standby',
     provoke: () =>
       whileStopped(
         ring,
         ring.standby,
-        `$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/initdb -N -D ${DATA}.new; rm -r ${DATA}; mv ${DATA}.new ${DATA}`,
+        `$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/initdb -N -D ${DATA}.new; rm -r ${DATA}; touch ${DATA}.geobooth/rewinding; mv ${DATA}.new ${DATA}`,
       ),
     endsAt: ring.holder,
   }),
@@ -128,6 +128,8 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
         `touch ${DATA}/recovery.signal; echo "restore_command = 'false'" >>${DATA}/postgresql.auto.conf`,
       ),
     endsAt: ring.holder,
+    restore: () =>
+      ring.hosts.sql(ring.holder, 'alter system reset restore_command; select pg_reload_conf()'),
   }),
   'the holder has lost commits, and the standby returns too late': (ring) => ({
     problem: 'data-outdated',

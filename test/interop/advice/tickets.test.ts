@@ -101,6 +101,11 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
           PATIENCE,
         );
         await hosts.cutPower(holder);
+        await waitUntil(
+          'the end of the lease',
+          async () => (await readinessAt(ring, standby)).tickets[0].holder === null,
+          PATIENCE,
+        );
       },
       says: /only if .* is lost/,
       restore: async () => {

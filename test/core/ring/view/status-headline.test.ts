@@ -395,7 +395,7 @@ test.each(rows)('%s', (_, plan, text, next) => {
 const force = `geo grant db ${one} --force`;
 const pause = { site: two, cause: 'cannot-stop' } as const;
 const cannotStop = 'the cluster is in maintenance mode';
-const wayOut = `only if ${two} is lost and nothing runs there: ${force}`;
+const wayOut = `only if ${two} is lost, its lease has expired, and nothing runs there: ${force}`;
 const waiting = (cause: 'silent' | 'stopping' | 'stuck'): KnowledgePlan => ({
   ticket: { isHeldHere: false, commitPendingMs: 40_000 },
   members: {
