@@ -27,6 +27,11 @@ export const notFollowed: readonly (readonly [problem: string, command: string, 
     'geo postgres primary',
     'it needs a keeper that is reachable, but does not answer',
   ],
+  [
+    'data-ahead',
+    'geo postgres standby',
+    'it needs a primary that has lost commits without a decision of an operator',
+  ],
   ['no-daemon', 'pcs', 'pcs starts a cluster through systemd, which these hosts lack'],
   ['certificate', 'geo host auth', 'the row runs it, but not as a copy, because it needs a token'],
   [

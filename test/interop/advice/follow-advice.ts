@@ -46,7 +46,7 @@ export interface AdvisedRing {
   readonly name?: string;
 }
 
-export const PATIENCE = { timeoutMs: Number(process.env['ADVICE_MS'] ?? 120_000), everyMs: 1000 };
+export const PATIENCE = { timeoutMs: 120_000, everyMs: 1000 };
 
 /** The root directory of a host, as seen from outside. It throws if the power is cut. */
 export const rootOf = (hosts: Hosts<string>, host: string): string =>

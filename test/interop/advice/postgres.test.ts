@@ -137,10 +137,7 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
     left: [ring.holder, arbitrator],
     provoke: () => loseCommits(ring),
     endsAt: ring.holder,
-    restore: async () => {
-      await ring.hosts.restorePower(ring.standby);
-      await ring.follow(arbitrator, { problem: 'data-ahead', runs: 'geo postgres standby' });
-    },
+    restore: () => ring.hosts.restorePower(ring.standby),
   }),
   'a site that has released its server knows the password': ({ say, holder, standby }) => ({
     problem: 'password-known',
