@@ -26,7 +26,8 @@ import { certificateName } from '../api/token.ts';
 import { type HangTimer, startHangTimer } from '../host/hang-timer.ts';
 
 export type ApiPeer =
-  | { readonly kind: 'local'; readonly socketPath: string }
+  /** `longestMs`: see `Exchange`. */
+  | { readonly kind: 'local'; readonly socketPath: string; readonly longestMs?: number }
   | {
       readonly kind: 'remote';
       /** Name that the operator uses for the host. */
@@ -118,7 +119,11 @@ export async function exchange(
   question: Exchange,
 ): Promise<Result<Answered, ApiFailure>> {
   if (peer.kind === 'remote') return exchangeRemotely(peer, question);
-  const answer = await askLocal(peer.socketPath, question, ANSWER_BYTES_MAX);
+  const answer = await askLocal(
+    peer.socketPath,
+    { ...question, longestMs: peer.longestMs },
+    ANSWER_BYTES_MAX,
+  );
   if (answer.ok) return answer;
   const { error } = answer;
   return err(

@@ -13,6 +13,8 @@ export interface Exchange {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | null;
   readonly timeoutMs: number;
+  /** A local daemon that makes progress gets more time than `timeoutMs`, but not more than this. */
+  readonly longestMs?: number | undefined;
 }
 
 export interface Answered {
@@ -31,10 +33,10 @@ export async function askLocal(
   question: Exchange,
   bytesMax: number,
 ): Promise<Result<Answered, LocalFailure>> {
-  const { method, path, body, timeoutMs } = question;
+  const { method, path, body } = question;
   const headers = { ...question.headers, 'content-length': Buffer.byteLength(body ?? '') };
   const sent = request({ socketPath, method, path, headers, agent: false }).end(body ?? '');
-  const answer = answerTo(sent, { socketPath, timeoutMs }, bytesMax).then(
+  const answer = answerTo(sent, { ...question, socketPath }, bytesMax).then(
     (answered): Result<Answered, LocalFailure> => ok(answered),
     (thrown: unknown): Result<Answered, LocalFailure> => err({ kind: 'failed', thrown }),
   );
@@ -52,7 +54,7 @@ export async function askLocal(
 
 const answerTo = (
   sent: ClientRequest,
-  { socketPath, timeoutMs }: { readonly socketPath: string; readonly timeoutMs: number },
+  { socketPath, timeoutMs, longestMs = Infinity }: Exchange & { readonly socketPath: string },
   bytesMax: number,
 ): Promise<Answered> =>
   new Promise((resolve, reject) => {
@@ -64,6 +66,7 @@ const answerTo = (
         const late = new Error(`timeout after ${spanText(waitedMs)}`);
         reject(Object.assign(late, { name: 'TimeoutError' }));
       },
+      longestMs,
     );
     const cutOff = (): void => reject(new Error('it closed the connection before it had answered'));
     sent.on('close', () => timer.cancel());

@@ -21,27 +21,33 @@ export interface HangTimer {
   cancel(): void;
 }
 
-/** Expires when the processes have made no progress for `limitMs` in total. It does not keep this process alive. */
+/**
+ * Expires when the processes have made no progress for `limitMs` in total. Progress does not extend the wait beyond
+ * `longestMs`. It does not keep this process alive.
+ */
 export function startHangTimer(
   limitMs: number,
   processes: () => readonly number[],
   onExpiry?: (waitedMs: number) => void,
+  longestMs = Infinity,
 ): HangTimer {
   const hasProgressed = watchProgress(processes);
   const beganMs = performance.now();
+  const wholeMs = Math.min(longestWaitMs(limitMs), Math.max(limitMs, longestMs));
   let [checkedMs, idleMs] = [beganMs, 0];
   const check = (): void => {
     const nowMs = performance.now();
     if (!hasProgressed()) idleMs += nowMs - checkedMs;
     checkedMs = nowMs;
-    if (idleMs < limitMs && nowMs - beganMs < longestWaitMs(limitMs))
+    if (idleMs < limitMs && nowMs - beganMs < wholeMs)
       return checkAfter(Math.max(CHECK_MS, PAUSE_FACTOR * (performance.now() - nowMs)));
     timer.hasExpired = true;
     onExpiry?.(nowMs - beganMs);
   };
   let next: NodeJS.Timeout | undefined;
   const checkAfter = (pauseMs: number): void => {
-    next = setTimeout(check, Math.min(pauseMs, limitMs / 2)).unref();
+    const leftMs = Math.max(1, beganMs + wholeMs - performance.now());
+    next = setTimeout(check, Math.min(pauseMs, limitMs / 2, leftMs)).unref();
   };
   const timer = { hasExpired: false, cancel: (): void => clearTimeout(next) };
   checkAfter(CHECK_MS);

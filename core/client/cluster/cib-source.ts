@@ -24,6 +24,8 @@ export interface CibSource {
   readonly isPacemaker?: boolean;
   /** True if no daemon has ever run here, so that there is no file yet. */
   readonly isNew?: boolean;
+  /** True if no daemon has answered, so that the states of the resources may be out of date. */
+  readonly isStored?: boolean;
   /** Reasons why the configuration in force may be another, or why no cluster would take the file. */
   readonly doubts?: readonly Problem[] | undefined;
 }
@@ -107,7 +109,7 @@ export async function readOwn(path: string): Promise<Result<CibSource, readonly 
     return ok({ path, text: told.document, root: withoutFormatting(root.value), isFile: false });
   }
   const source = readSource(path, false);
-  return source.ok ? ok({ ...source.value, doubts }) : source;
+  return source.ok ? ok({ ...source.value, doubts, isStored: true }) : source;
 }
 
 /** Reads a CIB from a file. */

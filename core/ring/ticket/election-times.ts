@@ -2,6 +2,7 @@
 import type { MemberId } from '../../base/address.ts';
 import { type Instant, after, later } from '../../base/instant.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
+import { declarationOf } from './declarations.ts';
 import { shortestLeaseMs } from './lease-times.ts';
 import type { TicketState } from './state.ts';
 import { type TicketContext, type Turn, change, isSite } from './turn.ts';
@@ -104,15 +105,18 @@ function sitesAhead(
 
 /**
  * Why this site lacks the data of the ticket; null: no reason is known. Data that is not replicated is only at the last
- * holder, so that site takes the ticket again, as does one to which an operator has forced a move.
+ * holder, so that site takes the ticket again, as does one to which an operator has forced a move. After a revoke, the
+ * gate still knows under which lease the service last started.
  */
 export function missingData(
-  { holder }: TicketState,
+  { holder, gate }: TicketState,
   { self, stops }: Pick<TicketContext, 'self' | 'stops'>,
 ): string | null {
   const isLastHolder =
-    holder.kind === 'member' && (holder.id === self.id || holder.successor === self.id);
-  return isLastHolder || holder.kind === 'unknown' ? null : (stops?.unreplicated ?? null);
+    holder.kind === 'member'
+      ? holder.id === self.id || holder.successor === self.id
+      : (declarationOf(gate, self.id)?.token ?? 0) >= gate.clearedTerm;
+  return isLastHolder ? null : (stops?.unreplicated ?? null);
 }
 
 /** Why this site does not take the ticket by itself after a failure; null: it does. */

@@ -4,6 +4,7 @@ import { isLeaseless } from '../wire/leaseless.ts';
 import type { AnswerReason } from '../wire/message.ts';
 import { copyObjection } from './copies.ts';
 import type { Declaration } from './declarations.ts';
+import { missingData } from './election-times.ts';
 import { lastLedTerm, pausedBy } from './gate.ts';
 import { meetsEveryQuorum } from './quorum.ts';
 import { otherSiteIds } from './sole-holding.ts';
@@ -40,7 +41,7 @@ export function findObjection(
     ...whole,
     ...votes.flatMap(({ voter }) => (isBeingAdded(context, voter) ? voter : [])),
   ];
-  const stale = copyObjection(turn, sure, missing);
+  const stale = copyObjection(turn, sure, missing) ?? replicationObjection(turn);
   if (stale !== null) return { reason: 'split', text: stale };
   // The members of a new ring have no journals either. Its first grant only waits for silent sites (R10).
   const wasHeld = state.holder.kind !== 'unknown' || lastLedTerm(state.gate, context.self.id) > 0;
@@ -53,6 +54,10 @@ export function findObjection(
   const text = `${nameOf(context, silent)} does not answer, and too many members have lost their journals to know how long its resources may run; ${FORCE_ADVICE}`;
   return { reason: 'ticket-lost', text };
 }
+
+/** A move has checked its target already, and must be able to return the ticket. */
+const replicationObjection = ({ state, context }: Turn): string | null =>
+  state.grantRequest?.isHandedOver === true ? null : missingData(state, context);
 
 const DATA_ADVICE = 'if the others are lost permanently, grant the ticket with --force';
 const FORCE_ADVICE = 'when you know that they have stopped, grant the ticket with --force';

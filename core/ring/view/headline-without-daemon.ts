@@ -29,6 +29,8 @@ export interface LeftAlone {
   readonly tied: readonly string[];
   /** Those that run, by what the daemon has written last. */
   readonly running: readonly string[];
+  /** Those that the daemon may have started after that. */
+  readonly unknown: readonly string[];
   /** The process of the daemon, if it is stopped (SIGSTOP); null: it does not run, or hangs. */
   readonly stoppedPid: number | null;
   /** When the guard stops them; null: unknown. */
@@ -62,7 +64,8 @@ export function verdictLeftAlone(left: LeftAlone): Verdict {
     const text = `stopping here: ${resource} may still run; the guard could not stop it at ${act.at}${fence}`;
     return { state: 'stopping', weight: 'error', text };
   }
-  if (running.length > 0) return stillRunning(running.join(', '), stopsAt, daemon);
+  const unstopped = stopsAt === null ? [...running, ...left.unknown] : running;
+  if (unstopped.length > 0) return stillRunning(unstopped.join(', '), stopsAt, daemon);
   // The ticket was held here, and what has started since the last write is unknown.
   if (act === null && stopsAt !== null && tied.length > 0) {
     const text = `may still run here until ${stopsAt} (${tied.join(', ')}): ${daemon}`;

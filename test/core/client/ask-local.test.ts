@@ -57,7 +57,7 @@ test('an answer that is cut off, too long or late is an error', async () => {
   expect(await ask('/silent', { timeoutMs: 50 })).toMatch(/timeout after [\d.]+ s/);
 });
 
-test('a daemon that makes progress may answer after the limit', async () => {
+test('a daemon that makes progress may answer after the limit, unless the user has set it', async () => {
   const socketPath = `${path()}.slow`;
   const program = `require('node:http').createServer((_, response) => {
     for (const untilMs = performance.now() + 1500; performance.now() < untilMs;);
@@ -68,4 +68,6 @@ test('a daemon that makes progress may answer after the limit', async () => {
   await once(daemon.stdout, 'data');
   const question = { method: 'GET', path: '/', headers: {}, body: null, timeoutMs: 700 } as const;
   expect(await askLocal(socketPath, question, 100)).toMatchObject({ value: { text: 'late' } });
+  const strict = { ...question, timeoutMs: 300, longestMs: 300 };
+  expect(await askLocal(socketPath, strict, 100)).toMatchObject({ error: { kind: 'failed' } });
 });

@@ -26,6 +26,19 @@ export function isFromEarlierBoot(stateDir: string): boolean {
   }
 }
 
+/** The tickets that had a lease when the daemon ended. Unlike the CIB, the journal is written before a resource starts. */
+export function leasedTickets(stateDir: string): readonly string[] {
+  try {
+    const { entries } = readJournalFile(statePath(stateDir, 'journal'));
+    const last = new Map(entries.map((entry) => [entry['ticket'], entry['lease'] ?? null]));
+    return [...last].flatMap(([name, lease]) =>
+      typeof name === 'string' && lease !== null ? name : [],
+    );
+  } catch {
+    return [];
+  }
+}
+
 export const NOT_SINCE_BOOT = 'the daemon has not run since this host booted';
 
 /** The CIB without the results of operations and the states of tickets. */

@@ -26,8 +26,8 @@ import { attribute, type XmlElement } from '../../../cluster/xml/element.ts';
 import { readXml, XML_MAX_CHARACTERS } from '../../../cluster/xml/read.ts';
 import { momentHere } from '../../../host/named-time.ts';
 import { withBundles } from '../cib-access/bundle-status.ts';
-import { isFromEarlierBoot, withoutStatus } from '../cib-access/stored-state.ts';
-import type { ClusterState } from './shown-status.ts';
+import { isFromEarlierBoot, leasedTickets, withoutStatus } from '../cib-access/stored-state.ts';
+import { PERHAPS_STARTED, type ClusterState } from './shown-status.ts';
 import { statePath } from '../../../host/state-files.ts';
 import { readText } from '../../../host/owned-files.ts';
 
@@ -50,14 +50,13 @@ export async function readEmbeddedCib(
   const { cib } = readCib(root.value, momentHere(nowEpochS));
   const guard = told === null ? await guardSince(stateDir, file.mtimeMs) : null;
   const host = hostCib(cib, { node: cib.nodes[0]?.name ?? '', inFlight: [] });
+  const held = guard === null ? [] : heldAtLast(stateDir, guard);
   const wouldNotRun =
-    guard === null
-      ? new Map<string, HeldBack>()
-      : heldBack(host, Object.keys(guard.stopsAt), { nowEpochS });
+    guard === null ? new Map<string, HeldBack>() : heldBack(host, held, { nowEpochS });
   return ok({
     ...({ kind: 'embedded', path, nodes: [], hasQuorum: true } as const),
     resources: explainedResources(cib, nowEpochS).map((one) =>
-      guard === null ? one : besideGuard(one, guard, wouldNotRun),
+      guard === null ? one : besideGuard(one, guard, held, wouldNotRun),
     ),
     guardTrouble: readGuardTrouble(stateDir),
     ...(told?.report ?? readClusterReport(stateDir)),
@@ -90,18 +89,27 @@ async function guardSince(stateDir: string, writtenMs: number): Promise<GuardFac
   return { ...facts, acts: facts.acts.filter(({ atEpochMs }) => atEpochMs >= writtenMs) };
 }
 
+/** The tickets whose resources the daemon may have started, and that no guard has stopped since. The guard may be dead too. */
+const heldAtLast = (stateDir: string, { acts, stopsAt }: GuardFacts): readonly string[] => [
+  ...new Set([
+    ...Object.keys(stopsAt),
+    ...leasedTickets(stateDir).filter((name) => !acts.some(({ ticket }) => ticket === name)),
+  ]),
+];
+
 /** What is known of a resource without the daemon: the CIB is older than the acts of the guard, and maybe than a start. */
 function besideGuard(
   resource: ShownResource,
-  { acts, stopsAt }: GuardFacts,
+  { acts }: GuardFacts,
+  held: readonly string[],
   wouldNotRun: ReadonlyMap<string, HeldBack>,
 ): ShownResource {
   const act = acts.findLast(({ stopped, failed }) => [...stopped, ...failed].includes(resource.id));
   if (act !== undefined) return afterAct(resource, act);
-  const isHeld = resource.tickets.some((ticket) => stopsAt[ticket] !== undefined);
-  if (!isHeld || resource.state !== 'stopped' || wouldNotRun.has(resource.id)) return resource;
-  const reason = 'the daemon may have started it just before it exited';
-  return { ...resource, state: 'unknown', reason };
+  const isHeld = resource.tickets.some((ticket) => held.includes(ticket));
+  const isUnstarted = resource.state === 'stopped' || resource.state === 'unknown';
+  if (!isHeld || !isUnstarted || wouldNotRun.has(resource.id)) return resource;
+  return { ...resource, state: 'unknown', reason: PERHAPS_STARTED };
 }
 
 function afterAct(resource: ShownResource, act: GuardAct): ShownResource {

@@ -70,3 +70,6 @@ export interface ShownStatus {
   /** Present: this host is not a member, as these members have said over HTTPS. */
   readonly unlistedBy?: readonly string[];
 }
+
+/** Why the state of a resource is unknown although the stored CIB does not show it as started. */
+export const PERHAPS_STARTED = 'the daemon may have started it just before it exited';

@@ -128,15 +128,13 @@ export async function resourceStatus(call: Call, terminal: Terminal): Promise<Ex
       return textOfLines(lines.length > 0 || missing.length > 0 ? lines : [none]);
     },
     json: (source) => ({ resources: chosen(source) }),
-    warnings: (source) =>
-      isOutdated(source)
-        ? [
-            warning(
-              'cluster-not-running',
-              `${NOT_SINCE_BOOT}, so it has neither started nor checked these resources`,
-            ),
-          ]
-        : [],
+    warnings: (source) => {
+      if (source.isStored !== true) return [];
+      const message = isOutdated(source)
+        ? `${NOT_SINCE_BOOT}, so it has neither started nor checked these resources`
+        : 'the daemon does not answer, so these states may be out of date; see "geo status"';
+      return [warning('cluster-not-running', message)];
+    },
   });
   return missing.length === 0 ? exit : tellUnknown(missing, terminal);
 }

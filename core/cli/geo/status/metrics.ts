@@ -8,6 +8,7 @@ import { writeFileAtomic } from '../../../host/atomic-file.ts';
 import { errnoText } from '../../../host/errno.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import { withTimeoutOption } from '../../terminal/selected-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 
 export async function printMetrics(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -20,7 +21,11 @@ export async function printMetrics(call: Call, terminal: Terminal): Promise<Exit
     return finish(await replaceFile(file, null), terminal);
   if (file === undefined && active?.ok === false) return tellErrors(terminal, [active.error]);
   const peer = active?.ok === true ? active.value : localPeer(here.stateDir);
-  const text = await askText(peer, '/metrics', requestTimeoutMs ?? REQUEST_MS);
+  const text = await askText(
+    withTimeoutOption(peer, requestTimeoutMs),
+    '/metrics',
+    requestTimeoutMs ?? REQUEST_MS,
+  );
   const problems = text.ok ? [] : [...text.error.problems];
   if (file !== undefined) problems.push(...(await replaceFile(file, text.ok ? text.value : null)));
   else if (text.ok) terminal.out(text.value);

@@ -7,7 +7,12 @@ import {
 } from '../../../ring/view/headline-without-daemon.ts';
 import { clockText } from '../../../host/local-time.ts';
 import { isRunning } from '../../../cluster/scheduler/shown-resources.ts';
-import type { ClusterState, ShownStatus, TicketVerdict } from '../ring-queries/shown-status.ts';
+import {
+  PERHAPS_STARTED,
+  type ClusterState,
+  type ShownStatus,
+  type TicketVerdict,
+} from '../ring-queries/shown-status.ts';
 
 export interface Unexplained {
   /** Those of booth.conf, for a daemon that does not answer. */
@@ -45,6 +50,7 @@ function leftAlone(ticket: string, cluster: ClusterState | null): Omit<LeftAlone
     tied: tied.map(({ id }) => id),
     // What has failed may run in part, but nobody is served by it.
     running: tied.filter((one) => isRunning(one) && one.state !== 'failed').map(({ id }) => id),
+    unknown: tied.filter(({ reason }) => reason === PERHAPS_STARTED).map(({ id }) => id),
     stopsAt: stopsAt === undefined ? null : clockText(stopsAt),
     act: act === undefined ? null : { ...act, at: clockText(act.atEpochMs) },
   };

@@ -9,7 +9,7 @@ import { askApi } from '../../../client/ask-api.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { peerOfSite } from '../../../client/own-peer.ts';
+import { selectedPeer } from '../../terminal/selected-peer.ts';
 import { apiPortOf } from '../../../client/here/api-port.ts';
 import { anyAddress, canListenAt } from '../../../host/local-address.ts';
 
@@ -22,7 +22,7 @@ export async function ticketHeld(call: Call, terminal: Terminal): Promise<ExitCo
     misusedBecause(call, terminal, 'name one ticket');
     return exitCode.undecided;
   }
-  const peer = await peerOfSite(call.here);
+  const peer = await selectedPeer(call);
   if (!peer.ok) {
     tellErrors(terminal, [peer.error]);
     return exitCode.undecided;

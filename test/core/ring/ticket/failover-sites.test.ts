@@ -1,7 +1,23 @@
 /** Which sites take a ticket after a failure, and in which order, as NAME.local.conf says. */
 import { expect, test } from 'vitest';
 import type { RingMember } from '../../../../core/ring/config/model.ts';
-import { A, B, C, D_MS, following, granted, sent, type BenchOptions } from './bench.ts';
+import { missingData } from '../../../../core/ring/ticket/election-times.ts';
+import {
+  A,
+  B,
+  C,
+  D_MS,
+  ackRound,
+  answers,
+  confirm,
+  following,
+  granted,
+  noHandover,
+  sent,
+  voteFor,
+  type Bench,
+  type BenchOptions,
+} from './bench.ts';
 
 const D: RingMember = { ...B, id: (B.id + 100) as typeof B.id };
 const members = [A, B, D, C];
@@ -72,4 +88,36 @@ test('data that is not replicated is only at the last holder, so no other site s
   chosen.wait(2 * D_MS);
   chosen.give({ kind: 'grant', request: 1, isForced: true, isWaitingForCommit: false });
   expect(sent(chosen.effects(), 'req-vote')).toHaveLength(1);
+});
+
+/** The answers to a grant for which all members vote. */
+function answersToGrant(on: Bench, part = {}): readonly string[] {
+  on.give({ kind: 'grant', request: 9, isForced: false, isWaitingForCommit: false, ...part });
+  const votes = [B, C].flatMap((peer) => voteFor(on, peer));
+  return answers([...votes, ...ackRound(on, [B, C]), ...confirm(on)]);
+}
+
+test('after a revoke, the last holder still has the data that is not replicated', () => {
+  const on = granted({ unreplicated: 'its agent works only within one cluster' });
+  on.give({ kind: 'revoke', request: 2 });
+  confirm(on);
+  ackRound(on, [B, C]);
+  on.wait(2 * D_MS);
+  expect(on.state().holder.kind).toBe('nobody');
+  expect(missingData(on.state(), on.context())).toBeNull();
+  expect(answersToGrant(on)).not.toContain('failed');
+  expect(on.state().role).toBe('leader');
+});
+
+test.each([
+  ['a plain grant is refused', {}, false],
+  ['a forced grant succeeds', { isForced: true }, true],
+  ['the grant of a move succeeds', { isHandedOver: true }, true],
+])('at a site that lacks the data after a revoke, %s', (_, part, isGranted) => {
+  const on = following({ unreplicated: 'its agent works only within one cluster' }, 3);
+  on.hear(B, { command: 'revoke', term: 3, handover: { ...noHandover, clearedTerm: 3 } });
+  on.wait(2 * D_MS);
+  expect(on.state().holder.kind).toBe('nobody');
+  expect(answersToGrant(on, part).includes('failed')).toBe(!isGranted);
+  expect(on.state().role === 'leader').toBe(isGranted);
 });

@@ -10,6 +10,7 @@ const alone: LeftAlone = {
   isFromEarlierBoot: false,
   tied: ['web'],
   running: ['web'],
+  unknown: [],
   stoppedPid: null,
   stopsAt: null,
   act: null,
@@ -25,6 +26,11 @@ test.each<readonly [string, Partial<LeftAlone>, string]>([
   [
     'the guard is gone too',
     {},
+    'may still run here (web), and no guard is about to stop it: the daemon of this host does not answer',
+  ],
+  [
+    'both were lost before the daemon wrote that it runs',
+    { running: [], unknown: ['web'] },
     'may still run here (web), and no guard is about to stop it: the daemon of this host does not answer',
   ],
   [

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readClusterState } from '../../../../../core/cli/geo/ring-queries/cluster-state.ts';
 import { guardReportPath, guardSocketPath } from '../../../../../core/host/guard-paths.ts';
+import { encodeEntries, encodeHeader } from '../../../../../core/daemon/journal/journal-format.ts';
+import { geo } from '../run-geo.ts';
 import { writeXml } from '../../../../../core/cluster/xml/element.ts';
 import { cibDocument } from '../../../cluster/cib/cib-text.ts';
 import { historyText, resourceText } from '../../../cluster/scheduler/site.ts';
@@ -60,4 +62,19 @@ test('a guard that could neither stop it nor fence the host is believed', async 
   expect(await states()).toEqual(['web failed', 'off stopped']);
   const found = await readClusterState(folder);
   expect(found).toMatchObject({ value: { guard: { acts: [{ fenceFailure: 'pdu failed' }] } } });
+});
+
+test.each([
+  ['has a lease', [null, {}], 'web unknown'],
+  ['has lost its lease', [{}, null], 'web stopped'],
+])('without a guard, the journal shows that the ticket %s', async (_, leases, state) => {
+  const entries = leases.map((lease) => ({ kind: 'ticket', ticket: 'T', lease }));
+  const frames = [encodeHeader({ isComplete: true }), encodeEntries(1, entries)];
+  writeFileSync(join(folder, 'journal'), Buffer.concat(frames));
+  expect(await states()).toEqual([state, 'off stopped']);
+});
+
+test('geo resource status warns that no daemon has confirmed the states', async () => {
+  const { text } = await geo(['resource', 'status', '--state-dir', folder]);
+  expect(text).toContain('[cluster-not-running]');
 });
