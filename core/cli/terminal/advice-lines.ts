@@ -2,7 +2,7 @@
 import { folded, foldedCommand } from './wrap-lines.ts';
 
 /** A command follows a colon, and ends with its clause, outside of parentheses. "geo apply has stopped it" is a sentence. */
-export const SUGGESTED_COMMAND = /(?<=: )(geo (?!\w+ has )[^;()]+)(?=;|$)/g;
+export const SUGGESTED_COMMAND = /(?<=: )((?:geo|ping) (?!\w+ has )[^;()]+)(?=;|$)/g;
 
 /**
  * Each command gets lines of its own. Folded like a sentence, its first line alone would be another command, for

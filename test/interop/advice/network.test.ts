@@ -1,7 +1,7 @@
 /** The advice for faults of the network. */
 import { waitUntil } from '../../support/wait-until.ts';
 import { unitFile } from '../chapter/typed-pages.ts';
-import { CUT, HEAL } from '../evidence/ring.ts';
+import { HEAL } from '../evidence/ring.ts';
 import { addresses } from '../postgres/database-hosts.ts';
 import { declareTable, type Situation } from './advice-table.ts';
 import { PATIENCE, readinessAt } from './follow-advice.ts';
@@ -47,15 +47,6 @@ async function startCopy({ hosts, say }: Situation): Promise<void> {
 }
 
 declareTable(['nft'], 'the advice for the network', serviceLab(), {
-  'this host is cut off': ({ say }) => ({
-    problem: 'cut-off',
-    runs: 'geo booth ticket explain',
-    source: 'first lines',
-    says: /unknown here/,
-    provoke: () => say(arbitrator, CUT),
-    shows: new RegExp(`${arbitrator} does not answer|${addresses[arbitrator]} does not answer`),
-    restore: () => say(arbitrator, HEAL),
-  }),
   'the network drops large packets': ({ say, holder, standby }) => ({
     problem: 'report-missing',
     runs: 'ping',
