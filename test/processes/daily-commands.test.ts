@@ -113,6 +113,11 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
     expect((await geo(3, 'metrics')).stdout).toMatch(/^geobooth_webhook_failing\S* 1$/m);
   });
 
+  test('geo invite knows the names of the members, with which status suggests it', async () => {
+    expect((await geo(1, 'invite paris')).text).toContain('paris is this host');
+    expect((await geo(1, 'invite rome')).text).toContain('members are paris, lyon, nice');
+  });
+
   test('a site in standby gives its ticket away, and stays in standby after a restart', async () => {
     expect(await geo(1, 'booth site standby lyon')).toMatchObject({
       code: 1,
@@ -131,7 +136,9 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
       code: 1,
       text: expect.stringContaining('in standby'),
     });
+    expect((await geo(1, 'move lyon')).text).toContain('"lyon" is a member, not a ticket');
     expect(await geo(2, 'booth site unstandby')).toMatchObject({ code: 0 });
+    expect((await geo(2, 'unstandby')).text).toContain('was not in standby');
     await until(1, 'status', /next: lyon \(ready\)/);
   });
 
@@ -142,7 +149,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
       await until(1, 'status', /^t up at paris/);
     }
     await until(2, 'status', /^t up at paris[^;]*, but web has failed 2 times/);
-    await until(3, 'history', /t: web has failed at paris, 2 times/);
+    await until(3, 'history', /: web has failed at paris, 2 times/);
   });
 
   test('only the holder marks a copy as behind, and a forced grant to it warns of the loss', async () => {

@@ -89,7 +89,9 @@ async function chooseTarget(
   const prompt = ready.filter(({ plan }) => plan.waits.length === 0);
   const best = prompt.find(({ plan }) => plan.unknown.length === 0) ?? prompt[0] ?? ready[0];
   if (best !== undefined) return ok({ ...order, to: best.to });
-  const reasons = plans.map(({ to, plan }) => `${to}: ${obstacleText(plan.obstacles)}`).join('; ');
+  const reasons = plans
+    .map(({ to, plan }) => `${to}: ${obstacleText(plan.obstacles, order.purpose)}`)
+    .join('; ');
   const message = `no other site can take ${order.ticket}${reasons === '' ? '' : ` (${reasons})`}`;
   return err(problem('move-no-target', message));
 }

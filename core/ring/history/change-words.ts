@@ -22,7 +22,7 @@ export function changeEntry(ticket: string, change: HolderChange, outage?: Recor
   const note = noteOf(change);
   if (outage === undefined) {
     const isLate = records.some(({ why }) => why.includes('learned of it late'));
-    const detail = joined(endCause(change), note, isLate ? LATE : '');
+    const detail = joined(endCause(change), note, isLate && !note.includes(LATE) ? LATE : '');
     return entryOf(records, { text, detail, isTrouble: isFault });
   }
   const cause = withFailures(causeOf(change, outage), outage);

@@ -53,6 +53,13 @@ export const grantingRun = (
 ): Run | undefined =>
   runs.find((run) => isDuring(run, epochMs) && run.changes.includes(`${GRANT}${ticket}`));
 
+export const removingRun = (
+  runs: readonly Run[],
+  ticket: string,
+  epochMs: number,
+): Run | undefined =>
+  runs.find((run) => isDuring(run, epochMs) && run.changes.includes(`removed ticket ${ticket}`));
+
 /** The cause of such an outage names the run. */
 export function stoppingRun(runs: readonly Run[], outage: RecordedOutage): Run | undefined {
   const cause = firstCause(outage);
@@ -87,12 +94,13 @@ export function runEntry(run: Run): Entry {
 }
 
 const CHANGES_MAX = 6;
+const IMPLIED = /^(?:\w+ (?:constraint|colocation)|record how the sites differ) /;
 
-/** Names that were changed in the same way share their verb. Constraints follow from the resources, and a grant has its own entry. */
+/** Names that were changed in the same way share their verb. Constraints and the notes of `geo apply` follow from the resources, and a grant has its own entry. */
 function changesText(changes: readonly string[]): string {
   const groups = new Map<string, string[]>();
   for (const change of changes) {
-    if (change.startsWith(GRANT) || /^\w+ (?:constraint|colocation) /.test(change)) continue;
+    if (change.startsWith(GRANT) || IMPLIED.test(change)) continue;
     const [, verb = change, name] =
       /^((?:created|changed|removed) \w+) (\S+(?: \(.*\))?)$/.exec(change) ?? [];
     groups.set(verb, [...(groups.get(verb) ?? []), ...(name === undefined ? [] : [name])]);

@@ -22,7 +22,7 @@ import {
   type RecordedOutage,
 } from './outages.ts';
 import { freezeIn, type HistoryRecord } from './record.ts';
-import { grantingRun, stoppingRun, type Run } from './runs.ts';
+import { grantingRun, removingRun, stoppingRun, type Run } from './runs.ts';
 
 /** Adds the outages that `runs` have planned to those runs, instead of making entries for them. */
 export function ticketEntries(
@@ -44,6 +44,7 @@ export function ticketEntries(
   const left = new Set(changes);
   const used = new Set(outages.flatMap(recordsOf));
   for (const record of records.filter((one) => !used.has(one) && !isAboutHolder(one))) {
+    if (repeatsGrant(record, changes)) continue;
     const moves = movesOfDrill(record, changes).filter((one) => left.has(one));
     const parts = moves.filter((one) => !changeEntry(ticket, one, outageOf.get(one)).isTrouble);
     for (const part of parts) left.delete(part);
@@ -55,7 +56,8 @@ export function ticketEntries(
 
 /** The site sees only the account or the token with which `geo apply` has asked it. */
 function withRun(change: HolderChange, ticket: string, runs: readonly Run[]): HolderChange {
-  const run = change.kind === 'grant' ? grantingRun(runs, ticket, startOf(change)) : undefined;
+  if (change.kind !== 'grant' && change.kind !== 'revoke') return change;
+  const run = (change.kind === 'grant' ? grantingRun : removingRun)(runs, ticket, startOf(change));
   return run === undefined
     ? change
     : { ...change, asker: { kind: 'user', user: `${run.user} with geo ${run.operation}` } };
@@ -100,6 +102,20 @@ function outageEntry(ticket: string, outage: RecordedOutage): Entry {
   });
   return covering(entry, outage);
 }
+
+/** The entry of the forced grant says that it had no quorum. */
+const repeatsGrant = (
+  { event, site, timeEpochMs }: HistoryRecord,
+  changes: readonly HolderChange[],
+): boolean =>
+  event === 'granted-without-quorum' &&
+  changes.some((change) => {
+    const grant = change.to === site ? recordIn(change, 'grant') : undefined;
+    return (
+      grant?.why.includes('without a quorum') === true &&
+      Math.abs(grant.timeEpochMs - timeEpochMs) < POLL_MS
+    );
+  });
 
 /** A drill that has succeeded reports the downtime of both its moves. */
 function movesOfDrill(

@@ -166,9 +166,12 @@ const untriedAt = (address: string, seen: SiteObservation): string =>
   seen.kind === 'report' ? (untriedHandler(seen.ticket, address) ?? '') : '';
 
 /** All obstacles in one message, with the flag that overrides them if that is possible. */
-export function obstacleText(obstacles: readonly Obstacle[]): string {
+export function obstacleText(
+  obstacles: readonly Obstacle[],
+  purpose: Wanted['purpose'] = 'move',
+): string {
   const text = obstacles.map(({ message }) => message.trim().replaceAll(/\s+/g, ' ')).join('; ');
-  const isFinal = obstacles.length === 0 || obstacles.some(isBeyondForce);
+  const isFinal = purpose === 'drill' || obstacles.length === 0 || obstacles.some(isBeyondForce);
   return isFinal ? text : `${text}, use --force to override`;
 }
 
@@ -201,11 +204,24 @@ function obstaclesAtHome(
     });
   found.push(
     ...unmanagedAt(order.from, from),
+    ...noWayBack(order, from),
     ...refusalsOfRing(from.kind === 'report' ? from.ticket : undefined),
   );
   if (!order.isForced) found.push(...otherServices(order, from));
   if (to.kind !== 'report' || order.isForced) return found;
   return [...found, ...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket)];
+}
+
+/** A drill must not leave a site that would refuse to take the ticket back. */
+function noWayBack(
+  { purpose, ticket, from: home }: Wanted,
+  from: SiteObservation,
+): readonly Obstacle[] {
+  if (purpose !== 'drill' || from.kind !== 'report') return [];
+  return from.ticket.obstacles
+    .filter(({ code }) => code === 'site-standby' || code === 'prerequisite-manual')
+    .map((one) => withRemedy(one, home))
+    .map((one) => ({ ...one, message: `${ticket} could not return to ${home}: ${one.message}` }));
 }
 
 const holdsManually = (site: SiteObservation): boolean =>

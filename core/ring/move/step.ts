@@ -124,7 +124,7 @@ function check(state: MoveState, facts: MoveFacts): Decision {
   const { obstacles, waits } = isReady(plan) ? preparationOf(state.order, facts) : plan;
   const { holder, from, to } = facts;
   if (obstacles.length > 0 || holder.kind !== 'site') {
-    return end(state, facts, 'stayed', obstacleText(obstacles));
+    return end(state, facts, 'stayed', obstacleText(obstacles, state.order.purpose));
   }
   const updated = setStepMessage(
     state,

@@ -126,8 +126,10 @@ function missingParts({ address, site, models }: Candidate): readonly Obstacle[]
 }
 
 export function withRemedy(reported: ReportedObstacle, site: string): Obstacle {
-  const obstacle = { ...reported, code: receivedCode(reported.code) };
-  const { message, next } = obstacle;
+  // The reader may be at another site than the one that has worded the report.
+  const message = reported.message.replace(/^this site\b/, site);
+  const obstacle = { ...reported, code: receivedCode(reported.code), message };
+  const { next } = obstacle;
   if (next === undefined || message.includes(next)) return obstacle;
   return { ...obstacle, message: `${message}; on ${site}: ${next}` };
 }

@@ -172,9 +172,15 @@ function whileUp(
       startEpochMs: Math.max(now.startEpochMs, record.startEpochMs),
     });
   const past = endedOutage(before, now.startEpochMs, scene);
-  if (record.open === null) logDown(scene, record.site, past);
+  if (record.open === null) logDown(scene, siteOf(past, record.site, scene), past);
   logUp(scene, now.site, past);
   return watched({ ...now, past });
+}
+
+/** An outage that another member has seen may have begun after the service had left `lastSite`. Only its cause says where. */
+function siteOf({ why }: Outage, lastSite: string, { seen }: Scene): string {
+  const named = why.split(/[,:;]? /).filter((word) => seen.some(({ address }) => address === word));
+  return named.includes(lastSite) ? lastSite : (named[0] ?? lastSite);
 }
 
 /** Clusters record whole seconds, and a report takes a moment. */

@@ -18,6 +18,8 @@ export interface OwnFault {
   readonly kind: 'key' | 'clock';
   /** Members that refuse the messages of this host; at least two. */
   readonly against: readonly SeenMember[];
+  /** None of them lists this host any more, so their new key is not meant for it. */
+  readonly isRemoved: boolean;
 }
 
 const isRefusedFor = ({ latest }: SeenMember, code: string): boolean =>
@@ -28,13 +30,19 @@ export function ownFaultIn(seen: readonly SeenMember[]): OwnFault | null {
   const agreeing = seen.filter((one) => one.isSelf || (one.report !== null && !isRefused(one)));
   for (const [kind, code] of [['key', KEY_REFUSED] as const, ['clock', CLOCK_REFUSED] as const]) {
     const against = seen.filter((one) => isRefusedFor(one, code));
-    if (against.length > Math.max(1, agreeing.length)) return { kind, against };
+    if (against.length <= Math.max(1, agreeing.length)) continue;
+    const self = seen.find(({ isSelf }) => isSelf)?.address;
+    const isRemoved = against.every(
+      ({ report }) => report?.heard.every(({ address }) => address !== self) === true,
+    );
+    return { kind, against, isRemoved };
   }
   return null;
 }
 
 /** `the clock here is 20 min ahead of that of the other members`. */
-export function ownFaultText({ kind, against }: OwnFault): string {
+export function ownFaultText({ kind, against, isRemoved }: OwnFault): string {
+  if (isRemoved) return 'this host was removed from the ring';
   const others = `that of ${against.map(({ address }) => address).join(' and ')}`;
   if (kind === 'key') return `the key here differs from ${others}`;
   const [aheadMs] = against.flatMap(({ latest }) => latest?.clock?.aheadMs ?? []);
@@ -66,6 +74,10 @@ export function ownFaultFinding(
   { config: { authFile, members }, ring: { server } }: RingKnowledge,
 ): Finding {
   const text = ownFaultText(fault);
+  if (fault.isRemoved) {
+    const message = `${text}, so the other members refuse its messages; to add it again, also run "geo booth destroy" here first`;
+    return finding('key-refused', server, message, 'geo booth stop && geo booth disable');
+  }
   if (fault.kind === 'clock') {
     const message = `${text}, so they refuse its messages: set it`;
     return finding('clock-skew', server, message, 'chronyc makestep');

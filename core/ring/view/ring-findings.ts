@@ -63,7 +63,7 @@ export function ringState(knowledge: RingKnowledge): RingState {
       ),
       ...witnessFindings(knowledge, seen),
       ...pathFindings(knowledge, seen),
-      ...differenceFindings(knowledge, seen),
+      ...(ownFault?.isRemoved === true ? [] : differenceFindings(knowledge, seen)),
     ],
   };
 }

@@ -7,6 +7,8 @@ import { clusterLine, createInvitation } from '../../../operations/trust/invite.
 import { isRunByCluster, startHere } from '../../../operations/trust/start-here.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
+import { addressNamed, withNames, type MemberNames } from '../../../ring/view/member-names.ts';
+import { knownNames } from '../ring-queries/named-call.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { contextOf } from '../../terminal/run-change.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
@@ -19,7 +21,10 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
   const { config, likely: self } = ring.value;
   if (!self.ok) return tellErrors(terminal, [self.error]);
   const isVoteOnly = flags.has('--vote-only');
-  const found = await Promise.all(words.map((word) => memberOf(word, config.members, self.value)));
+  const names = await knownNames(call);
+  const found = await Promise.all(
+    words.map((word) => memberOf(word, names, config.members, self.value)),
+  );
   const members = found.flatMap((one) => (one.ok ? [one.value] : []));
   const faults = [
     ...found.flatMap((one) => (one.ok ? [] : [one.error])),
@@ -60,18 +65,21 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
   return exitCode.success;
 }
 
-/** By address, or by the name of its host. */
+/** By its address, by its name, or by the name of its host. */
 async function memberOf(
   word: string,
+  names: MemberNames,
   members: readonly RingMember[],
   self: RingMember,
 ): Promise<Result<RingMember, Problem>> {
   const named = findMember(members, word, self);
-  const address = named.ok ? null : await resolveHostName(word);
-  const found = address === null ? named : findMember(members, address.text, self);
+  const address = named.ok
+    ? undefined
+    : (addressNamed(names, word) ?? (await resolveHostName(word))?.text);
+  const found = address === undefined ? named : findMember(members, address, self);
   if (!found.ok) {
     const { code, message } = found.error;
-    return err(problem(code, `${message}; add one with: geo booth member add`));
+    return err(problem(code, `${withNames(names, message)}; add one with: geo booth member add`));
   }
   if (found.value.id !== self.id) return found;
   return err(problem('usage', `${word} is this host, which is a member already`));

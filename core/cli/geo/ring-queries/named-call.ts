@@ -41,13 +41,14 @@ export async function withAddresses(typed: Call): Promise<Call> {
 }
 
 /**
- * The error for a word of the call that is almost the name of a member, and that DNS does not know either; null: it has
- * none. The call has been through `withAddresses`.
+ * The error for a word of the call that is almost the name of a member, and that DNS does not know either, or for a
+ * name in the wrong place; null: it has none. The call has been through `withAddresses`.
  */
 export async function mistypedMember(call: Call): Promise<Problem | null> {
   const { words, flags, command } = call;
-  const host = await mistypedHost(call);
-  if (host !== null) return host;
+  const { misplacedName } = await import('./misplaced-name.ts');
+  const mistake = (await mistypedHost(call)) ?? (await misplacedName(call, () => knownNames(call)));
+  if (mistake !== null) return mistake;
   const unresolved = [
     words[command.memberAt ?? -1],
     ...memberFlags.map((flag) => flags.get(flag)),

@@ -17,7 +17,9 @@ export const pastDrains = (
   known: Known | null = null,
 ): readonly string[] =>
   cluster.drains.flatMap((drain) => {
-    const since = known?.tickets.find(({ ticket }) => ticket === drain.ticket)?.since ?? null;
+    const inRing = known?.tickets.find(({ ticket }) => ticket === drain.ticket);
+    if (known !== null && inRing === undefined) return [];
+    const since = inRing?.since ?? null;
     if (drain.tookMs === null || isPast(drain, cluster) || isFollowed(drain, site, since))
       return [];
     const { ticket, lostEpochMs, tookMs } = drain;

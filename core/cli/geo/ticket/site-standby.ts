@@ -2,7 +2,9 @@
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { setProperties } from '../../../cluster/cib/edit/property.ts';
-import { SITE_STANDBY } from '../../../cluster/cib/site-standby.ts';
+import type { Cib } from '../../../cluster/cib/model.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
+import { isSiteInStandby, SITE_STANDBY } from '../../../cluster/cib/site-standby.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { changeCib } from '../cib-access/change-cib.ts';
@@ -17,8 +19,9 @@ export async function siteStandby(call: Call, terminal: Terminal): Promise<ExitC
   if (!moves.ok) return tellErrors(terminal, [moves.error]);
   const target = await unknownTarget(call);
   if (target !== null) return tellErrors(terminal, [target]);
-  const site = await change(call, terminal, true);
-  if (site === null) return exitCode.failure;
+  const changed = await change(call, terminal, true);
+  if (changed === null) return exitCode.failure;
+  const { site } = changed;
   const until = `geo unstandby${ringWords(call.flags)}`;
   const text = `${site} is in standby: it votes, but takes no ticket automatically until "${until}"`;
   tell(terminal, 'info', text);
@@ -42,14 +45,28 @@ async function unknownTarget({ here, flags }: Call): Promise<Problem | null> {
 }
 
 export async function siteUnstandby(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const site = await change(call, terminal, false);
-  if (site === null) return exitCode.failure;
-  tell(terminal, 'info', `${site} is out of standby: it can take over tickets again`);
+  const changed = await change(call, terminal, false);
+  if (changed === null) return exitCode.failure;
+  const { site, before } = changed;
+  const text = isSiteInStandby(before)
+    ? 'is out of standby: it can take over tickets again'
+    : 'was not in standby';
+  tell(terminal, 'info', `${site} ${text}`);
+  for (const { id } of [...before.tickets.values()].filter((one) => one.isStandby)) {
+    const message = `the ticket ${id} is still in standby here, so its resources do not run at this site; to end that: geo booth ticket unstandby ${id}${ringWords(call.flags)}`;
+    tell(terminal, 'info', message);
+  }
   return exitCode.success;
 }
 
-/** Resolves with the address of this site; null: it has failed, and the reason is printed. */
-async function change(call: Call, terminal: Terminal, isOn: boolean): Promise<string | null> {
+interface Changed {
+  /** The address of this site. */
+  readonly site: string;
+  readonly before: Cib;
+}
+
+/** null: it has failed, and the reason is printed. */
+async function change(call: Call, terminal: Terminal, isOn: boolean): Promise<Changed | null> {
   if (call.words.length > 1) {
     misusedBecause(call, terminal, 'name at most one site');
     return null;
@@ -59,12 +76,15 @@ async function change(call: Call, terminal: Terminal, isOn: boolean): Promise<st
     tellErrors(terminal, site.error);
     return null;
   }
+  const seen: Cib[] = [];
   const exit = await changeCib(call, terminal, (root) => {
+    seen.push(readCib(root).cib);
     // Pacemaker does not know the property, which is no reason for a warning here.
     const edit = setProperties(root, new Map([[SITE_STANDBY, isOn ? 'true' : '']]), true);
     return edit.ok ? ok({ ...edit.value, warnings: [] }) : edit;
   });
-  return exit === exitCode.success ? site.value : null;
+  const before = seen.at(-1);
+  return exit === exitCode.success && before !== undefined ? { site: site.value, before } : null;
 }
 
 /** The standby is stored in the cluster of the site, which only its own hosts can change. */

@@ -100,8 +100,14 @@ const run = (second: number, state: string, changes: string[]): Row => [
 ];
 const LOST = { why: 'no renewal from A arrived here before its lease expired' };
 const OLD_REVOKE = { why: 'an operator revoked it at this site' };
+const LATE = 'this member learned of it late, so it may have happened earlier';
 const BACK = { outcome: 'failed', term: 3 };
-const FIRST = ['created resource vip', 'created resource app', 'created grant db'];
+const FIRST = [
+  'created resource vip',
+  'created resource app',
+  'created grant db',
+  'record how the sites differ at A',
+];
 
 test.each<[string, Row[], string[]]>([
   ['a move', move(10, 'A', 'B', ROOT), ['10 db: moved from A to B by root; down for 3.0 s']],
@@ -243,6 +249,31 @@ test.each<[string, Row[], string[]]>([
     [
       '10 geo apply ring.yaml by alice on h: created resource vip, app',
       '12 db: granted to A by alice with geo apply',
+    ],
+  ],
+  [
+    'a grant without a quorum',
+    [
+      [10, 'granted-without-quorum', 'A', 'operator', { why: 'this site runs the service' }],
+      [10, 'grant', 'A', ROOT, { isForced: true, why: 'an operator granted it without a quorum' }],
+    ],
+    ['10 db: granted to A by root, forced: an operator granted it without a quorum'],
+  ],
+  [
+    'a forced grant of which this member has learned late',
+    [[10, 'grant', 'A', ROOT, { isForced: true, why: `it has no quorum; ${LATE}` }]],
+    [`10 db: granted to A by root, forced: it has no quorum; ${LATE}`],
+  ],
+  [
+    'a geo apply that removes the ticket',
+    [
+      run(10, 'begun', ['removed ticket db']),
+      [12, 'revoke', 'A', ROOT, OLD_REVOKE],
+      run(13, 'done', ['removed ticket db']),
+    ],
+    [
+      '10 geo apply ring.yaml by alice on h: removed ticket db',
+      '12 db: revoked at A by alice with geo apply',
     ],
   ],
   [

@@ -153,3 +153,21 @@ test('a manual ticket that a third site also holds is not moved', () => {
   expect(codesWith(holding)).toEqual(['held-twice']);
   expect(codesWith(siteWith('stopped', 'web'))).toEqual([]);
 });
+
+test('a drill does not leave a site in standby, to which it could not return', () => {
+  const home = siteWith('started', 'web');
+  const standby = {
+    code: 'site-standby',
+    message: 'this site is in standby',
+    next: 'geo unstandby',
+  };
+  const from = (
+    home.kind === 'report' ? { ...home, ticket: { ...home.ticket, obstacles: [standby] } } : home
+  ) as SiteObservation;
+  const seen = { from, to: siteWith('stopped', 'web'), ...ring };
+  expect(planMove(order, seen).obstacles).toEqual([]);
+  const { obstacles } = planMove({ ...order, purpose: 'drill' }, seen);
+  expect(obstacleText(obstacles, 'drill')).toBe(
+    `${order.ticket} could not return to A: A is in standby; on A: geo unstandby`,
+  );
+});

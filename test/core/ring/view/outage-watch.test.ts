@@ -146,3 +146,20 @@ test('the end of a move says that the site which it has left is in standby', () 
   ];
   expect(outagesIn(plans).at(-1)?.fields['why']).toMatch(/, while 192.0.2.11 was in standby$/);
 });
+
+test('an outage that another member has seen is recorded at the site that it names', () => {
+  const outage = {
+    fromEpochMs: START + 1000,
+    toEpochMs: START + 2000,
+    startEpochMs: START + 2000,
+    isExact: true,
+    isPlanned: true,
+    why: 'a planned stop at 192.0.2.12, for geo apply',
+  };
+  const later = at(2, { sinceEpochMs: outage.startEpochMs });
+  const members = { ...later.members, 3: { report: { outages: { db: outage } } } };
+  expect(outagesIn([at(1), { ...later, members }])).toMatchObject([
+    { event: 'service-down', fields: { site: '192.0.2.12', why: outage.why } },
+    { event: 'service-up', fields: { site: '192.0.2.12', downMs: 1000 } },
+  ]);
+});

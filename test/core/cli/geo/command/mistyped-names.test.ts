@@ -96,3 +96,14 @@ test.each([
 ])('%s warns of nothing', async (line) => {
   expect(await said(line)).not.toMatch(/Warning|Error/);
 });
+
+test.each([
+  ['standby orders', 'geo booth ticket standby orders'],
+  ['unstandby orders', 'geo booth ticket unstandby orders'],
+  ['site drain orders', 'geo move orders'],
+  ['grant 127.0.200.2 orders', 'geo grant <ticket> [<site>]'],
+])('%s says that a ticket is no member', async (line, remedy) => {
+  const text = await said(line);
+  expect(text).toContain('"orders" is a ticket, not a member');
+  expect(text).toContain(remedy);
+});

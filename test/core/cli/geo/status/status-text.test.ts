@@ -191,6 +191,12 @@ test('why this site lost a ticket is told until the ticket is lost again', () =>
   expect(page('revoke', 'operator')).toContain(`${lost}, because the ticket was revoked${stopped}`);
   expect(page('grant', 'failover', '192.0.2.12')).toContain(`${lost}${stopped}`);
   expect(page('revoke', 'operator', '192.0.2.12')).not.toContain('began to stop');
+  const removed = {
+    ...status,
+    readiness: { ...readiness, tickets: [] },
+    cluster: { ...cluster, drains },
+  };
+  expect(renderStatus(removed, plain)).not.toContain('began to stop');
 });
 
 test('colours only support the words', () => {
