@@ -233,6 +233,12 @@ test('several members that refuse one are right, a single one may be wrong itsel
     ),
     'geo booth pull 192.0.2.12 --force && geo booth reload',
   ]);
+  const withoutUs = { ...key, report: { heard: [] } };
+  expect(first({ 2: withoutUs, 3: withoutUs })).toEqual([
+    ...['key-refused', '192.0.2.11'],
+    expect.stringMatching(/^this host was removed from the ring/),
+    'geo booth stop && geo booth disable',
+  ]);
   const clock = refusing('report-clock-refused', -1_200_000);
   expect(first({ 2: clock, 3: clock })).toEqual([
     ...['clock-skew', '192.0.2.11'],
