@@ -123,7 +123,7 @@ export const ticketCommands: readonly Command[] = [
   {
     name: 'revoke|booth ticket revoke',
     takes: '<ticket> [<site>]',
-    does: 'stop a service: withdraw its ticket from any site; it stays stopped until the ticket is granted again',
+    does: 'stop a service: withdraw its ticket; run it at any site; the service stays stopped until the ticket is granted again',
     flags: [...askFlags, '--state-dir'],
     alsoTakes: [...siteFlags, '-w'],
     memberAt: 1,
