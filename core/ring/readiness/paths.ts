@@ -74,3 +74,13 @@ export function votersBlockedIn({ heard }: MemberReport): readonly string[] {
   const blocked = heard.filter(({ udp }) => isBlocked(udp)).map(({ address }) => address);
   return 2 * blocked.length >= heard.length + 1 ? blocked : [];
 }
+
+/** The same while the probes are undecided: those members answer over TCP, but no datagram of theirs has arrived since the start. */
+export function votersUnheardIn({ heard, answersProbes }: MemberReport): readonly string[] {
+  const unheard = heard
+    .filter(
+      ({ udp, agoMs, isAnswering }) => udp !== 'both' && agoMs === null && isAnswering === true,
+    )
+    .map(({ address }) => address);
+  return answersProbes === true && 2 * unheard.length >= heard.length + 1 ? unheard : [];
+}

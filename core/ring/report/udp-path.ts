@@ -29,6 +29,8 @@ export interface UdpPath {
   readonly answers: { readonly firstEpochMs: number; readonly lastEpochMs: number } | null;
   /** When a probe of the member arrived while ours were unanswered; null: none did. */
   readonly heardAt: Instant | null;
+  /** That was after our last probe, so it is a sign of life too. */
+  readonly isHeardSince: boolean;
 }
 
 /** With 5 % loss in each direction, a working path is called blocked in one of 100,000 tests. */
@@ -45,6 +47,7 @@ export const newUdpPath = (now: Instant, nonce: number): UdpPath => ({
   signOfLife: 0,
   answers: null,
   heardAt: null,
+  isHeardSince: false,
 });
 
 export interface OtherEvidence {
@@ -54,18 +57,31 @@ export interface OtherEvidence {
   readonly isRunning: boolean;
 }
 
+/** The probes of the member keep arriving, although it does not answer ours. */
+const isProbing = ({ heardAt }: UdpPath, now: Instant): boolean =>
+  heardAt !== null && msBetween(heardAt, now) < 2 * PROBE_PERIOD_MS.most;
+
 /** The state after another probe was sent. An unanswered probe is repeated quickly, until the result is certain. */
 export function afterPing(
   path: UdpPath,
-  { signOfLife, isRunning }: OtherEvidence,
+  { signOfLife, ...overTcp }: OtherEvidence,
   { now, periodMs }: { readonly now: Instant; readonly periodMs: number },
 ): UdpPath {
-  const isLost = path.unanswered > 0 && signOfLife !== path.signOfLife;
+  const isRunning = overTcp.isRunning || isProbing(path, now);
+  const isLost = path.unanswered > 0 && (signOfLife !== path.signOfLife || path.isHeardSince);
   const lost = isRunning ? path.lost + Number(isLost) : 0;
   const answers = path.unanswered < LOST_MAX ? path.answers : null;
   const isOpen = lost < LOST_MAX && (isRunning || answers !== null);
   const nextAt = after(now, isOpen ? RETRY_MS : periodMs);
-  return { ...path, unanswered: path.unanswered + 1, lost, signOfLife, answers, nextAt };
+  return {
+    ...path,
+    isHeardSince: false,
+    unanswered: path.unanswered + 1,
+    lost,
+    signOfLife,
+    answers,
+    nextAt,
+  };
 }
 
 /** Whether a request over TCP would help to decide why the probes get no answer. */
@@ -92,7 +108,7 @@ export function afterPong(
 export function afterTheirPing(path: UdpPath, now: Instant): UdpPath {
   if (path.unanswered < 2) return path;
   const isSoon = path.heardAt === null && msBetween(now, path.nextAt) > RETRY_MS;
-  return { ...path, heardAt: now, nextAt: isSoon ? now : path.nextAt };
+  return { ...path, heardAt: now, isHeardSince: true, nextAt: isSoon ? now : path.nextAt };
 }
 
 /**
@@ -100,14 +116,12 @@ export function afterTheirPing(path: UdpPath, now: Instant): UdpPath {
  * nothing about a member that has stopped, and answers from after them nothing about one that has just started.
  */
 export function udpStateOf(
-  { lost, heardAt, answers }: UdpPath,
+  path: UdpPath,
   now: Instant,
   tcpFailures: { readonly firstEpochMs: number; readonly lastEpochMs: number } | null,
 ): UdpState | undefined {
-  if (lost >= LOST_MAX)
-    return heardAt !== null && msBetween(heardAt, now) < 2 * PROBE_PERIOD_MS.most
-      ? 'inbound'
-      : 'none';
+  const { lost, answers } = path;
+  if (lost >= LOST_MAX) return isProbing(path, now) ? 'inbound' : 'none';
   if (answers === null) return undefined;
   const isMeanwhile =
     tcpFailures === null ||

@@ -11,7 +11,7 @@ import {
 /**
  * One letter for each second. `o`: a probe is answered. `x`: it is not, but the member answers over TCP. `.`: nothing
  * answers, and no request has failed yet. `f`: a request over TCP fails. `F`: it fails, but a probe is answered.
- * `p`: like `x`, and a probe of the member arrives.
+ * `p`: like `x`, and a probe of the member arrives. `P`: like `f`, and a probe of the member arrives.
  */
 function stateAfter(seconds: string) {
   let path = newUdpPath(instantOf(0), 7);
@@ -20,12 +20,12 @@ function stateAfter(seconds: string) {
   for (const [index, letter] of [...seconds].entries()) {
     const epochMs = 1000 * (index + 1);
     const moment = { now: instantOf(epochMs), epochMs, periodMs: 5000 };
-    if ('fF'.includes(letter))
+    if ('fFP'.includes(letter))
       failed = { firstEpochMs: failed?.firstEpochMs ?? epochMs, lastEpochMs: epochMs };
     if ('xp'.includes(letter)) [signOfLife, failed] = [epochMs, null];
     path = afterPing(path, { signOfLife, isRunning: failed === null }, moment);
     if ('oF'.includes(letter)) path = afterPong(path, path.nonce, moment);
-    if (letter === 'p') path = afterTheirPing(path, moment.now);
+    if ('pP'.includes(letter)) path = afterTheirPing(path, moment.now);
   }
   return udpStateOf(path, instantOf(1000 * seconds.length), failed);
 }
@@ -44,6 +44,8 @@ test.each([
   ['an answer from before the daemon stopped', 'of', undefined],
   ['an answer from a daemon that has restarted', 'ofo', undefined],
   ['an answer from a member that has just started', 'ffffffo', undefined],
+  ['only its probes arrive, and nothing passes over TCP', 'offPfPfPfPfPf', 'inbound'],
+  ['it dies after one of those probes', 'offPffffffff', undefined],
   ['only TCP is blocked', 'oF', 'both'],
   ['only TCP is blocked, and one probe is lost', 'oF.o', 'both'],
   ['only TCP was blocked, and the member has died', 'oF......', undefined],

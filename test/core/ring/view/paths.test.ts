@@ -1,5 +1,5 @@
 /** What each member says if a firewall blocks some paths between the holder, the standby and the arbitrator. */
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { observationIn, readinessFor } from '../../../../core/ring/readiness/site-readiness.ts';
 import { readiness } from '../../../../core/ring/view/explain.ts';
 import { withNames } from '../../../../core/ring/view/member-names.ts';
@@ -62,6 +62,12 @@ function saidAt(...place: Parameters<typeof knowledgeAt>) {
   };
 }
 
+function standbyIn(udp: string) {
+  const { report = null, address = '' } = knowledgeAt('a', udp, '').reports.members[1] ?? {};
+  assert(report !== null);
+  return { report, address };
+}
+
 const rule = (what: string, at: string) => `${what} port 9929 in the firewall of ${at}`;
 
 test.each([
@@ -112,8 +118,8 @@ test.each([
   ['ab', []],
   ['ab cb', ['one-way']],
 ])('with UDP blocked for %s, a move to the standby meets %j', (udp, codes) => {
-  const { report, address = '' } = knowledgeAt('a', udp, '').reports.members[1] ?? {};
-  const site = observationIn(report!, TICKET);
+  const { report, address } = standbyIn(udp);
+  const site = observationIn(report, TICKET);
   const { obstacles } = readinessFor('move', {
     address,
     site,
@@ -122,4 +128,21 @@ test.each([
     models: [],
   });
   expect(obstacles.map(({ code }) => code)).toEqual(codes);
+});
+
+test.each([
+  ['has received no datagram yet', undefined, 1],
+  ['has got answers to its probes', 'both', 0],
+] as const)('a site that has just started and %s', (_, udp, obstacleCount) => {
+  const { report, address } = standbyIn('');
+  const heard = report.heard.map(({ udp: _udp, ...one }) => ({
+    ...one,
+    agoMs: null,
+    ...(udp && { udp }),
+  }));
+  const site = observationIn({ ...report, answersProbes: true, heard }, TICKET);
+  const candidate = { address, site, copy: undefined, hasService: false, models: [] };
+  expect(readinessFor('failover', candidate).obstacles).toHaveLength(obstacleCount);
+  const move = readinessFor('move', candidate);
+  expect([move.obstacles.length, move.waits.length]).toEqual([0, obstacleCount]);
 });
