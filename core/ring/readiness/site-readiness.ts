@@ -11,7 +11,7 @@ import {
 } from '../report/member-report.ts';
 import { waitCause } from '../report/wait-cause.ts';
 import { behindText } from './copies.ts';
-import { votersBlockedIn } from './paths.ts';
+import { votersBlockedIn, votersUnheardIn } from './paths.ts';
 import { ruleOf } from './obstacles.ts';
 import { APPLY_AGAIN, latestSkipped, OUTDATED } from './outdated-sites.ts';
 import { isOnlyPartOf, untiedHere } from './tied-resources.ts';
@@ -144,9 +144,17 @@ function withClockWait(ticket: SiteTicketReport, leftMs: number): SiteTicketRepo
 /** A move would stop the service, and then fail to grant the ticket. */
 function withBlockedVotes(ticket: SiteTicketReport, report: MemberReport): SiteTicketReport {
   const blocked = votersBlockedIn(report);
-  if (blocked.length === 0) return ticket;
+  if (blocked.length === 0) return withUnheardVoters(ticket, report);
   const message = `${report.address} cannot get a quorum, because UDP packets do not pass between it and ${blocked.join(' or ')}; "geo status" names the missing firewall rule`;
   return { ...ticket, obstacles: [...ticket.obstacles, { code: 'one-way', message }] };
+}
+
+/** That usually ends within a second, so a move waits, as it does for a member that cannot vote yet. */
+function withUnheardVoters(ticket: SiteTicketReport, report: MemberReport): SiteTicketReport {
+  const unheard = votersUnheardIn(report);
+  if (unheard.length === 0) return ticket;
+  const message = `no UDP packet from ${unheard.join(' or ')} has reached it since its daemon started`;
+  return { ...ticket, obstacles: [...ticket.obstacles, { code: 'abstaining', message }] };
 }
 
 /** What a current report says about a ticket. `epochMs`: the time that a request to that member would carry. */
