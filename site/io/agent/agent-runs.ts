@@ -47,7 +47,7 @@ export function agentRuns(
           forget();
           running.delete(callId);
           pids.delete(callId);
-          const said = [...(outcome.attributes ?? []), ...take()];
+          const said = [...(outcome.attributes ?? []), ...take(outcome)];
           done(said.length === 0 ? outcome : { ...outcome, attributes: said });
         },
       });

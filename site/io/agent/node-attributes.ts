@@ -6,7 +6,12 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AgentOperation, NodeAttribute } from '../../../core/cluster/transition/operation.ts';
+import {
+  OCF,
+  type AgentOperation,
+  type NodeAttribute,
+  type OperationOutcome,
+} from '../../../core/cluster/transition/operation.ts';
 import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import { statePath } from '../../../core/host/state-files.ts';
 
@@ -16,19 +21,25 @@ export interface AttributeStore {
     readonly operation: AgentOperation;
     readonly folders: AgentFolders;
     /** The changes, in order; call it once, after the operation has ended. */
-    readonly take: () => readonly NodeAttribute[];
+    readonly take: (outcome: Ending) => readonly NodeAttribute[];
   };
-  /** Removes the folder. */
+  /** Removes the folder, except for the promotion scores. */
   close(): void;
 }
+
+type Ending = Pick<OperationOutcome, 'status' | 'returnCode'>;
+
+const SCORE = 'master-';
+const RUNNING: readonly number[] = [OCF.success, OCF.promoted, OCF.degraded, OCF.degradedPromoted];
 
 /** Limit of changes by one operation; more would be a fault of the agent. */
 const CHANGES_MAX = 200;
 const VALUE_CHARACTERS_MAX = 1024;
 
 /**
- * The folder is not in the state directory, so that agents do not hang if that disk does. It is created, empty, when
- * the first agent runs: probes set the attributes again. If that fails, attributes are ignored.
+ * The folder is not in the state directory, so that agents do not hang if that disk does. It is created when the
+ * first agent runs. If that fails, attributes are ignored. Probes set the attributes again, but many agents set their
+ * promotion score only at a start or a change of role. So a resource that is found running keeps its score.
  */
 export function openAttributeStore(stateDir: string, folders: AgentFolders): AttributeStore {
   const digest = createHash('sha256').update(stateDir).digest('hex').slice(0, 16);
@@ -39,8 +50,15 @@ export function openAttributeStore(stateDir: string, folders: AgentFolders): Att
   const tools = join(folders.shipped, '..', 'agent-tools');
   const front = { ...folders, path: `${tools}:${folders.path}` };
   let isHearing: boolean | null = null;
+  /** Removes all but the scores, and the whole folder if there are none. */
+  const clear = (): boolean => {
+    const names = namesIn(values);
+    const others = names.filter((name) => !name.startsWith(SCORE));
+    if (others.length === names.length) return isFresh(folder);
+    return isFresh(notes) && others.every((name) => isFresh(join(values, name)));
+  };
   const open = (): boolean =>
-    isMade(folders.runtime, 0o1755) && isFresh(folder) && isMade(values) && isMade(notes);
+    isMade(folders.runtime, 0o1755) && clear() && isMade(values) && isMade(notes);
   let lastNumber = 0;
   return {
     listen: (operation) => {
@@ -59,13 +77,40 @@ export function openAttributeStore(stateDir: string, folders: AgentFolders): Att
       };
       // The cluster has forgotten all attributes at its start, and no probe sets a permanent one again.
       const permanent = lastNumber === 1 ? attributesIn(join(kept, 'nodes')) : [];
-      const changes = (): readonly NodeAttribute[] => [...permanent, ...take(file)];
+      const changes = (outcome: Ending): readonly NodeAttribute[] => {
+        const said = take(file);
+        return [...permanent, ...earlierScore(values, operation, outcome, said), ...said];
+      };
       return { operation: { ...operation, environment }, folders: front, take: changes };
     },
     close: () => {
-      if (isHearing === true) isFresh(folder);
+      if (isHearing === true) clear();
     },
   };
+}
+
+/** The score from before a probe that has set none. It is deleted if the resource does not run. */
+function earlierScore(
+  values: string,
+  { resource, action, intervalMs }: AgentOperation,
+  { status, returnCode }: Ending,
+  said: readonly NodeAttribute[],
+): readonly NodeAttribute[] {
+  const name = SCORE + resource;
+  if (action !== 'monitor' || intervalMs > 0 || status !== 'done') return [];
+  if (said.some((one) => one.name === name)) return [];
+  const score = attributesIn(values, name);
+  if (score.length === 0 || RUNNING.includes(returnCode)) return score;
+  isFresh(join(values, name));
+  return [{ name, value: null }];
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
 }
 
 function isMade(folder: string, mode = 0o700): boolean {
@@ -86,14 +131,15 @@ function isFresh(folder: string): boolean {
   }
 }
 
-function attributesIn(folder: string): readonly NodeAttribute[] {
+function attributesIn(folder: string, only?: string): readonly NodeAttribute[] {
   try {
-    const names = readdirSync(folder).filter((name) => !name.startsWith('.'));
+    const names =
+      only === undefined ? readdirSync(folder).filter((name) => !name.startsWith('.')) : [only];
     return names
       .slice(0, CHANGES_MAX)
       .map((name) => changeOf(`${name}=${readFileSync(join(folder, name), 'utf8')}`));
   } catch {
-    // No agent has set a permanent attribute.
+    // No agent has set such an attribute.
     return [];
   }
 }

@@ -144,6 +144,18 @@ describe('what agents say of their host', () => {
     expect(outcome?.attributes).toHaveLength(200);
   });
 
+  it('keeps a promotion score for the next daemon, as long as the resource runs', async () => {
+    installOcf(folders, 'scores', '[ "$1" = start ] && crm_master -v 5; exit "$OCF_RESKEY_code"');
+    // Each call is another daemon.
+    const saidBy = async (action: string, code: string) =>
+      (await runAll('scores', [action], { parameters: { code } }))[0]?.attributes;
+    await saidBy('start', '0');
+    for (const code of ['0', '8'])
+      expect(await saidBy('monitor', code)).toEqual([{ name: 'master-web', value: '5' }]);
+    expect(await saidBy('monitor', '7')).toEqual([{ name: 'master-web', value: null }]);
+    expect(await saidBy('monitor', '0')).toBeUndefined();
+  });
+
   it('is forgotten when the next daemon starts; nothing is heard where nothing can be kept', () => {
     const listen = () => {
       const store = openAttributeStore(folder.path, folders);
@@ -159,7 +171,7 @@ describe('what agents say of their host', () => {
     writeFileSync(folders.runtime, 'a file');
     const deaf = listen();
     expect(deaf.operation.environment).not.toHaveProperty('HA_SBIN_DIR');
-    expect(deaf.take()).toEqual([]);
+    expect(deaf.take({ status: 'done', returnCode: 0 })).toEqual([]);
     deaf.store.close();
   });
 });
