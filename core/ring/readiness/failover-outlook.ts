@@ -97,8 +97,7 @@ function withoutReadySite(facts: SiteFacts): FailoverOutlook {
   const unreported = others.find(
     (site) => votesWithoutReport(site, facts) && copyOf(site, facts)?.isBehind !== true,
   );
-  if (unreported !== undefined)
-    return none('unconfirmed', `${unreported.address} votes, but its report does not arrive`);
+  if (unreported !== undefined) return withoutReport(unreported, facts);
   const [invalid] = others.flatMap((site) =>
     failoverReadiness(site, facts).obstacles.flatMap(({ code, message }) =>
       code === 'resource-invalid' || Object.hasOwn(databaseTroubles, code)
@@ -107,6 +106,17 @@ function withoutReadySite(facts: SiteFacts): FailoverOutlook {
     ),
   );
   return none('no-site', allBehindText(facts) || (invalid ?? 'no other site is ready'));
+}
+
+/** A site that answers neither the requests nor the probes of this member would not get its vote. */
+function withoutReport(site: SeenMember, facts: SiteFacts): FailoverOutlook {
+  const { ring, holder } = facts;
+  const self = ring.seen.find(({ isSelf }) => isSelf);
+  const isUnreached = !site.isThere && site.report?.answersProbes === true;
+  const voters = ring.seen.filter((one) => one !== holder && one !== self);
+  return isUnreached && self !== undefined && voters.length < ring.quorum
+    ? none('no-quorum', `a failover would have no quorum without the vote of ${self.address}`)
+    : none('unconfirmed', `${site.address} votes, but its report does not arrive`);
 }
 
 const latestReports = ({ ring }: Pick<SiteFacts, 'ring'>): readonly SeenMember['latest'][] =>

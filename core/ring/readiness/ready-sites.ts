@@ -69,7 +69,10 @@ function modelSites({ holder, ring, ticket }: SiteFacts): readonly SeenMember[] 
 }
 
 /** undefined: the site has not answered the last request, or does not have the ticket. */
-const currentReport = (site: SeenMember, { ticket }: SiteFacts): SiteTicketReport | undefined =>
+export const currentReport = (
+  site: SeenMember,
+  { ticket }: SiteFacts,
+): SiteTicketReport | undefined =>
   (site.latest?.problem ?? null) === null ? ticketIn(site.report, ticket.ticket) : undefined;
 
 const tiedAt = ({ report }: SeenMember, { ticket }: TicketDocument): readonly string[] =>

@@ -1,6 +1,7 @@
 /** Names the firewall rules that are missing between members that run. */
 import { type Link, holderLinks } from '../readiness/links.ts';
 import {
+  areCutApart,
   isTcpBlocked,
   udpBlocks,
   udpBlockText,
@@ -19,7 +20,18 @@ export const pathFindings = (
     .filter(({ holder, other }) => udpWorks(holder, other) === null)
     .flatMap(renewalFindings),
   ...seen.flatMap((one) => tcpFindings(one, seen)),
+  ...seen.flatMap((one, index) =>
+    seen
+      .slice(index + 1)
+      .flatMap((other) => (areCutApart(one, other) ? cutFinding(one, other) : [])),
+  ),
 ];
+
+function cutFinding({ address, member }: SeenMember, other: SeenMember): Finding {
+  const rule = `allow UDP and TCP port ${String(member.port)} between both hosts`;
+  const message = `${address} and ${other.address} run, but do not reach each other: ${rule}`;
+  return finding('one-way', address, message);
+}
 
 function udpFinding(block: UdpBlock): Finding {
   const { address, member } = block.member;

@@ -27,10 +27,10 @@ export const isUnobserved = (report: SiteTicketReport): boolean =>
 export const isUntied = (report: SiteTicketReport | undefined): boolean =>
   report?.obstacles.some(({ code }) => code === 'nothing-tied') === true;
 
-/** A holder that can send but not receive keeps its lease for a while. Its last report does not show that the service is still up. */
+/** A holder renews over UDP while its reports are missing. The last one may be from before it took the ticket, or from before a repair. */
 const isUnconfirmed = (holder: SeenMember, report: SiteTicketReport): boolean =>
   isUnobserved(report) ||
-  (!hasCurrentReport(holder) && report.resources.length > 0 && report.resources.every(isUp));
+  (!hasCurrentReport(holder) && (report.resources.length > 0 || isUntied(report)));
 
 export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
   const { ticket, takenEpochMs } = facts;

@@ -1,7 +1,12 @@
 /** Lists what each site reports about a ticket, and where the sites differ. */
 import { hasNeverJoined, type SeenMember } from '../readiness/reachability.ts';
 import { APPLY_AGAIN, OUTDATED, outdatedSites } from '../readiness/outdated-sites.ts';
-import { otherSites, sitesThatCanRun, type SiteFacts } from '../readiness/ready-sites.ts';
+import {
+  hasCurrentReport,
+  otherSites,
+  sitesThatCanRun,
+  type SiteFacts,
+} from '../readiness/ready-sites.ts';
 import { untiedHere } from '../readiness/tied-resources.ts';
 import { isFromRingFile } from '../report/applied-file.ts';
 import { definitionDifferences } from '../report/definitions.ts';
@@ -20,7 +25,7 @@ import {
 /** What keeps a site from taking or running the ticket, as the site itself reports it. */
 export function findingsAt(site: SeenMember, ticket: string): readonly Finding[] {
   const report = ticketIn(site.report, ticket);
-  if (!site.isThere) return [];
+  if (!site.isThere || !hasCurrentReport(site)) return [];
   if (report === undefined) return withoutTicket(site);
   const reported = [...report.obstacles, ...(report.warnings ?? [])];
   const obstacles = reported.map(({ code, message, next = null }) =>
@@ -81,11 +86,13 @@ export function withExport(found: Finding, { ticket, ring, holder }: SiteFacts):
     (one) => (ticketIn(one?.report, ticket.ticket)?.resources.length ?? 0) > 0,
   );
   if (!model) return withRingFile(found, { ticket, ring, holder });
-  return finding(
-    found.code,
-    found.member ?? null,
-    `${found.message}; apply your ring file, or to print the commands that create the resources of another site, run on ${model.address}: geo resource config --output-format cmd`,
-  );
+  // A copy of the resource of a database would have no data.
+  const byHand =
+    ticketIn(model.report, ticket.ticket)?.keeper === undefined
+      ? `to print the commands that create the resources of another site, run on ${model.address}: geo resource config --output-format cmd`
+      : `run there: geo postgres standby ${ticket.ticket}`;
+  const message = `${found.message}; apply your ring file, or ${byHand}`;
+  return finding(found.code, found.member ?? null, message);
 }
 
 /** The next `geo apply` would report a resource that was tied by hand. */

@@ -14,7 +14,12 @@ import { mayRunText } from './without-quorum.ts';
 import { forcedGrant, overrunText, pauseText, startWaitText, waitAt } from './gate-text.ts';
 import { allBehindText } from '../readiness/copies.ts';
 import { silentClaims } from './double-grant.ts';
-import { cannotReport, hasCurrentReport, isOutdated } from '../readiness/ready-sites.ts';
+import {
+  cannotReport,
+  currentReport,
+  hasCurrentReport,
+  isOutdated,
+} from '../readiness/ready-sites.ts';
 import { doubtfulFailureAt, failedText } from './repeated-failures.ts';
 import { serviceAt, verdict } from './service-state.ts';
 import type { Verdict } from './explanation.ts';
@@ -128,8 +133,8 @@ const unknown = (why: string, where = ' here'): Verdict =>
 
 function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
   const { ticket, ring } = facts;
-  const { address, report, isGeobooth } = holder;
-  const found = ticketIn(report, ticket.ticket);
+  const { address, isGeobooth } = holder;
+  const found = currentReport(holder, facts);
   const wait = waitAt(holder, ticket);
   if (wait !== undefined) {
     const weight = wait.leftMs === null || wait.cause === 'stuck' ? 'error' : 'notice';
@@ -232,7 +237,7 @@ const FRESH_MS = 1000;
 
 /** The service may have stopped since the last report of its site, or the whole host. */
 const ageText = ({ latest, isSelf }: SeenMember): string =>
-  isSelf || latest === null || latest.agoMs === null || latest.agoMs < FRESH_MS
+  isSelf || latest?.problem !== null || latest.agoMs === null || latest.agoMs < FRESH_MS
     ? ''
     : `, as of ${spanText(latest.agoMs)} ago`;
 
@@ -335,7 +340,9 @@ function whyUnheld(facts: VerdictFacts): string {
 /** While a ticket is on its way, its service is stopped on purpose, and for a moment no site holds it. */
 function moveOf({ ticket, ring, holder }: VerdictFacts): MoveUnderWay | null {
   if (ring.spare < 0 || holder?.isThere === false) return null;
-  const moves = ring.seen.flatMap(({ isThere, report }) => (isThere ? (report?.moves ?? []) : []));
+  const moves = ring.seen.flatMap((one) =>
+    one.isThere && hasCurrentReport(one) ? (one.report?.moves ?? []) : [],
+  );
   return moves.find((move) => move.ticket === ticket.ticket && move.to !== holder?.address) ?? null;
 }
 

@@ -1,4 +1,5 @@
 /** Says why a member does not answer or gives no report, and what helps. */
+import { isIpv6 } from '../../base/address.ts';
 import { spanText } from '../../base/span.ts';
 import { isFromRingFile } from '../report/applied-file.ts';
 import { contactIn } from '../report/member-report.ts';
@@ -81,6 +82,10 @@ function silenceFinding(one: SeenMember, seen: readonly SeenMember[]): Finding {
   return finding('member-silent', address, `${address} does not answer (${ago})${more}`);
 }
 
+/** A packet of 1500 bytes with its headers. The quotation marks keep the address, because DNS need not know the member's name. */
+const fullSizePing = (address: string): string =>
+  `"ping -c 3 -M do -s ${isIpv6(address) ? '1452' : '1472'} ${address}"`;
+
 /** Its datagrams arrive, but its report does not. Whether it answers the renewals of this host tells the causes apart. */
 function brokenPathFinding(
   { address, latest, member }: SeenMember,
@@ -92,7 +97,7 @@ function brokenPathFinding(
     return finding(
       'report-missing',
       address,
-      `${address} runs, but its report does not arrive; if that lasts, the network may drop large packets, so check its MTU: ping -c 3 -M do -s 1472 ${address}`,
+      `${address} runs, but its report does not arrive; if that lasts, the network may drop large packets, so check its MTU with ${fullSizePing(address)}`,
     );
   const isOneWay =
     code === 'no-connection' &&

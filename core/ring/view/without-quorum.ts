@@ -38,7 +38,13 @@ export function cutOffFrom(reach: Reach, takenEpochMs: number): CutOff | null {
   const contacts = seen.filter(({ isThere }) => !isThere).flatMap((one) => contactAgoMs(one) ?? []);
   const agoMs = contacts.length === 0 ? null : Math.min(...contacts);
   const sinceEpochMs = agoMs === null ? null : takenEpochMs - agoMs;
-  const others = present.flatMap(({ isSelf, address }) => (isSelf ? [] : address));
+  const others = seen.flatMap(({ isThere, isSelf, address }) =>
+    isThere && !isSelf ? address : [],
+  );
+  const voteless = seen.flatMap((one) =>
+    one.isThere && !present.includes(one) ? one.address : [],
+  );
+  const but = voteless.length === 0 ? '' : `, but ${voteless.join(' and ')} cannot vote`;
   const dead = seen.filter(hasNoDaemon).map(({ address }) => address);
   const why = dead.length === 0 ? '' : `, and no daemon answers at ${dead.join(' and ')}`;
   const span = agoMs === null ? 'since its start' : `for ${spanText(agoMs)}`;
@@ -46,7 +52,7 @@ export function cutOffFrom(reach: Reach, takenEpochMs: number): CutOff | null {
     others.length === 0
       ? `has reached no other member ${span}`
       : `reaches only ${others.join(' and ')}`;
-  return { sinceEpochMs, isUnreachable: true, text: `this host ${heard}${why}` };
+  return { sinceEpochMs, isUnreachable: true, text: `this host ${heard}${but}${why}` };
 }
 
 /** Whether the service of a ticket may run, here or at a site that a member without a quorum does not reach. */

@@ -170,9 +170,11 @@ function mayOpen(path: string): boolean {
 
 interface AskedReadiness {
   readonly readiness: Readiness | null;
-  /** Why the verdicts say less than they could: the daemon took too long. */
+  /** Why the verdicts say less than they could: the daemon took too long, or has failed. */
   readonly late: readonly Problem[];
 }
+
+const DAEMON_FAULTS: ReadonlySet<string> = new Set(['host-offline', 'host-answer', 'api-failed']);
 
 /** Not an error if unavailable, so that users without access to HTTP still see the rest. */
 async function askReadiness(call: Call): Promise<AskedReadiness> {
@@ -181,7 +183,7 @@ async function askReadiness(call: Call): Promise<AskedReadiness> {
     return { readiness: null, late: [] };
   const found = await ringReadiness(call);
   if (found.ok) return { readiness: found.value, late: [] };
-  const late = found.error.filter(({ code }) => code === 'host-offline');
+  const late = found.error.filter(({ code }) => DAEMON_FAULTS.has(code));
   return { readiness: null, late: late.map(({ code, message }) => warning(code, message)) };
 }
 

@@ -23,3 +23,15 @@ test('the predicted failover includes the outstanding replay, and a site without
   expect(lagging?.failover?.withinMs).toBe((ticketWith({})?.failover?.withinMs ?? 0) + 60_000);
   expect(lagging?.databases?.map(({ role }) => role)).toEqual(['unknown', 'standby']);
 });
+
+test('a site that lacks the database is told to become its standby', () => {
+  const resources = [{ id: 'postgres-db', state: 'promoted', reason: '' }];
+  const members = {
+    1: { ticket: { resources, keeper: { database: { role: 'primary' } } } },
+    2: { ticket: { obstacles: [{ code: 'nothing-tied', message: 'no resource is tied' }] } },
+  };
+  const { findings } = readiness(knowledgeOf({ members }));
+  expect(findings.find(({ state }) => state === 'nothing-tied')?.message).toMatch(
+    /run there: geo postgres standby \w+$/,
+  );
+});
