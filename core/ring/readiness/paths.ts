@@ -29,6 +29,20 @@ export const isTcpBlocked = (from: SeenMember, to: SeenMember): boolean =>
 export const failsOnlyOverTcp = (latest: SeenMember['latest']): boolean =>
   latest?.problem?.code === 'no-connection' && latest.udp === 'both';
 
+function missesAltogether(from: SeenMember, to: SeenMember): boolean {
+  const contact = from.isThere && !from.isSelf ? reportedContact(from, to) : undefined;
+  return (
+    from.report?.answersProbes === true &&
+    contact?.isAnswering === false &&
+    contact.isAsking !== true &&
+    contact.udp === undefined
+  );
+}
+
+/** Neither UDP nor TCP passes, so each takes the other for down. Only a third member, which gets both reports, can see that. */
+export const areCutApart = (one: SeenMember, other: SeenMember): boolean =>
+  missesAltogether(one, other) && missesAltogether(other, one);
+
 /** Blocked UDP paths that have a member in common, so that one firewall rule is likely to be missing. */
 export interface UdpBlock {
   readonly member: SeenMember;

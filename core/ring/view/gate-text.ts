@@ -2,6 +2,7 @@
 import { ticketIn } from '../report/member-report.ts';
 import type { StartWait } from '../report/start-wait.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
+import { hasCurrentReport } from '../readiness/ready-sites.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
 import { spanText } from '../../base/span.ts';
 import { waitCause } from '../report/wait-cause.ts';
@@ -57,7 +58,9 @@ export function waitAt(
   holder: SeenMember | null,
   { ticket }: TicketDocument,
 ): StartWait | undefined {
-  return holder?.isThere === true ? ticketIn(holder.report, ticket)?.startWait : undefined;
+  return holder?.isThere === true && hasCurrentReport(holder)
+    ? ticketIn(holder.report, ticket)?.startWait
+    : undefined;
 }
 
 /** Follows "takes over". */

@@ -112,6 +112,11 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
       ),
     endsAt: ring.holder,
   }),
+  'a site has no standby': ({ say, standby }) => ({
+    problem: 'nothing-tied',
+    runs: 'geo postgres standby',
+    provoke: () => say(standby, 'geo postgres release db'),
+  }),
   'the standby was restored from a backup': (ring) => ({
     problem: 'data-restored',
     runs: 'geo postgres standby',

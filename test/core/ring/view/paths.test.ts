@@ -93,7 +93,7 @@ test.each([
   ],
   ['TCP to the arbitrator', '', 'ac bc', 'protected', [rule('incoming TCP', 'c')]],
   ['TCP from the standby to the arbitrator', '', 'bc', 'protected', [rule('incoming TCP', 'c')]],
-])('all members agree if the firewall blocks %s', (_, udp, tcp, level, rules) => {
+])('all members agree if the firewall blocks %s', (...[, udp, tcp, level, rules]) => {
   for (const self of 'abc') {
     const said = saidAt(self, udp, tcp);
     expect(said).toMatchObject({ level, rules });
@@ -105,6 +105,39 @@ test('without the report of the standby, only that member cannot confirm the fai
   const said = [...'abc'].map((self) => saidAt(self, '', 'cb'));
   expect(said.map(({ level }) => level)).toEqual(['protected', 'protected', 'unknown']);
   for (const { rules } of said) expect(rules).toEqual([rule('incoming TCP', 'b')]);
+});
+
+test('all members warn if nothing passes between the standby and the arbitrator', () => {
+  const isCut = (one: string, other: string) => ['bc', 'cb'].includes(nameOf(one) + nameOf(other));
+  for (const self of 'abc') {
+    const { config, ring, reports } = knowledgeAt(self, '', '');
+    const members = reports.members.map(({ udp, ...one }) => {
+      const heard = (one.report?.heard ?? []).map(({ udp: state, ...other }) =>
+        isCut(one.address, other.address)
+          ? { ...other, isAnswering: false }
+          : { ...other, udp: state },
+      );
+      const report = one.report && { ...one.report, answersProbes: true, heard };
+      return isCut(self, one.address)
+        ? { ...one, ...unreachable, report, agoMs: 60_000 }
+        : { ...one, report, udp };
+    });
+    const peers = ring.members.map((one) =>
+      isCut(self, one.address)
+        ? { ...one, heard: one.heard && { ...one.heard, agoMs: 60_000 } }
+        : one,
+    );
+    const { tickets, findings } = readiness({
+      config,
+      ring: { ...ring, members: peers },
+      reports: { ...reports, members },
+    });
+    expect(tickets[0]?.level).toBe('unprotected');
+    expect(nameOf(tickets[0]?.verdict?.text ?? '')).toMatch(/no quorum without the vote of c$/);
+    expect(
+      findings.filter(({ message }) => message.includes('UDP and TCP port 9929 between')),
+    ).toHaveLength(1);
+  }
 });
 
 test('a holder that UDP does not reach is about to stop', () => {

@@ -471,6 +471,12 @@ test('a revoke that is not recorded yet has begun now, not at the grant before i
   );
 });
 
+test('a member that answers but cannot vote is not called unreachable', () => {
+  const members = { 2: silent, 3: { report: { isJournalUsable: false } } };
+  const [found] = readiness(knowledgeOf({ ticket: elsewhere, members })).tickets;
+  expect(found?.verdict?.text).toContain('reaches only 192.0.2.13, but 192.0.2.13 cannot vote');
+});
+
 test('a holder that is still heard but no longer answers is not called up', () => {
   const latest = { agoMs: 11_000, problem: { code: 'report-unreadable', message: 'no answer' } };
   const members = { 2: { ticket: { isHeldHere: true, resources: up }, latest } };
