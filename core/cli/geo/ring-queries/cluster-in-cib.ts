@@ -50,7 +50,7 @@ export async function readEmbeddedCib(
   const { cib } = readCib(root.value, momentHere(nowEpochS));
   const guard = told === null ? await guardSince(stateDir, file.mtimeMs) : null;
   const host = hostCib(cib, { node: cib.nodes[0]?.name ?? '', inFlight: [] });
-  const held = guard === null ? [] : heldAtLast(stateDir, guard);
+  const held = heldAtLast(stateDir, guard);
   const wouldNotRun =
     guard === null ? new Map<string, HeldBack>() : heldBack(host, held, { nowEpochS });
   return ok({
@@ -90,12 +90,12 @@ async function guardSince(stateDir: string, writtenMs: number): Promise<GuardFac
 }
 
 /** The tickets whose resources the daemon may have started, and that no guard has stopped since. The guard may be dead too. */
-const heldAtLast = (stateDir: string, { acts, stopsAt }: GuardFacts): readonly string[] => [
-  ...new Set([
-    ...Object.keys(stopsAt),
-    ...leasedTickets(stateDir).filter((name) => !acts.some(({ ticket }) => ticket === name)),
-  ]),
-];
+function heldAtLast(stateDir: string, guard: GuardFacts | null): readonly string[] {
+  if (guard === null) return [];
+  const isStopped = (name: string): boolean => guard.acts.some(({ ticket }) => ticket === name);
+  const leased = leasedTickets(stateDir).filter((name) => !isStopped(name));
+  return [...new Set([...Object.keys(guard.stopsAt), ...leased])];
+}
 
 /** What is known of a resource without the daemon: the CIB is older than the acts of the guard, and maybe than a start. */
 function besideGuard(
