@@ -1,5 +1,8 @@
 /** The rights of a token, and the check whether a caller may send a request. No right implies another. */
 
+/** On the unix socket: who called sudo. It only names the caller in log and history, and gives no right. */
+export const SUDO_USER_HEADER = 'geobooth-sudo-user';
+
 export const rights = ['read', 'operate', 'administer', 'key'] as const;
 
 /**
@@ -30,7 +33,7 @@ export interface OperateLimits {
 export type Caller =
   | { readonly kind: 'stranger' }
   /** Over the unix socket, which only the daemon's user and root can open, or from root on another node of the site. */
-  | { readonly kind: 'local'; readonly isOtherNode?: boolean }
+  | { readonly kind: 'local'; readonly isOtherNode?: boolean; readonly sudoUser?: string }
   | {
       readonly kind: 'token';
       readonly id: string;

@@ -183,7 +183,12 @@ function describe(
   }
   const [cause, reason] = [systemErrorCode(reading.error), errnoText(reading.error)];
   // Only a host that is up refuses a connection.
-  const question = cause === 'ECONNREFUSED' ? 'is boothd running?' : 'is the network up?';
+  const question =
+    cause === 'ECONNREFUSED'
+      ? 'is boothd running?'
+      : cause === 'EHOSTUNREACH'
+        ? 'is that host up, and its port open?'
+        : 'is the network up?';
   return talk.socket.bytesWritten === 0
     ? causedBy(cause, problem('no-connection', `cannot connect to ${peer}: ${reason}; ${question}`))
     : problem('connection-lost', `lost the connection to ${peer}: ${reason}`);

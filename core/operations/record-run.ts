@@ -1,4 +1,5 @@
 /** Records a run in the history of every member that answers. Members of older releases have no such record. */
+import { sudoUser } from '../host/sudo-user.ts';
 import { hostname, userInfo } from 'node:os';
 import { routes } from '../api/routes.ts';
 import { warning, type Problem } from '../base/problem.ts';
@@ -22,7 +23,7 @@ export async function recordRun(
   if (!ring.ok) return [];
   const body = {
     ...record,
-    user: process.env['SUDO_USER'] ?? userName(),
+    user: sudoUser() ?? userName(),
     host: hostname(),
     changes: changes.slice(0, CHANGES_MAX).map((one) => one.slice(0, CHARACTERS_MAX)),
     tickets: [...tickets],

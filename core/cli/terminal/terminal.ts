@@ -2,6 +2,7 @@
  * The streams that a program writes to: data on stdout, messages on stderr. Programs receive them as
  * an argument, so that tests can read the output.
  */
+import { lacksRoot } from '../../host/sudo-user.ts';
 import { fstatSync, writeSync } from 'node:fs';
 import { AssertionFailure } from '../../base/assert.ts';
 import { systemErrorCode } from '../../host/errno.ts';
@@ -240,6 +241,8 @@ export const onTerminal = (text: string): string =>
 /** Prints `Error: …` or `Warning: …` lines, as pcs does, and returns exit code 1. */
 export function tellErrors(terminal: Terminal, problems: readonly Problem[]): ExitCode {
   for (const found of problems) terminal.err(`${pcsStyle(found)}\n`);
+  if (problems.some(({ message }) => lacksRoot(message)))
+    terminal.err('info: run the command with sudo\n');
   terminal.account?.findings.push(...problems.map(withoutElement));
   return exitCode.failure;
 }

@@ -148,7 +148,7 @@ export const parseConfigBytes = async (
 export function readRingFile(path: string): Result<Uint8Array, Problem> {
   const read = readConfigBytes(path);
   if (read.ok || read.error.code !== 'config-missing') return read;
-  const remedy = '"geo booth setup" or "geo join" writes it, or name another with -c';
+  const remedy = '"geo apply FILE" creates a ring, "geo join" joins one, and -c names another file';
   return err(problem(read.error.code, `${read.error.message}; ${remedy}`));
 }
 

@@ -7,7 +7,13 @@ import type {
 } from 'fastify';
 import { TLSSocket } from 'node:tls';
 import { credentialIn, isOfPcs } from '../../api/pcsd.ts';
-import { beyondLimits, judge, type Caller, type Need } from '../../api/caller-rights.ts';
+import {
+  beyondLimits,
+  judge,
+  SUDO_USER_HEADER,
+  type Caller,
+  type Need,
+} from '../../api/caller-rights.ts';
 import { routes } from '../../api/routes.ts';
 import { countRefusal } from '../../base/count-refusals.ts';
 import { isRecord } from '../../base/json.ts';
@@ -95,8 +101,13 @@ export function refuseOtherPage(reply: FastifyReply): FastifyReply {
 /** True over the unix socket, false over HTTPS. */
 const isLocal = (request: FastifyRequest): boolean => !(request.raw.socket instanceof TLSSocket);
 
+const localCaller = (sudoUser: unknown): Caller =>
+  typeof sudoUser === 'string' && /^[\w.:@-]{1,64}$/.test(sudoUser)
+    ? { kind: 'local', sudoUser }
+    : { kind: 'local' };
+
 function callerOf({ tokens }: HostWorld, request: FastifyRequest): Caller {
-  if (isLocal(request)) return { kind: 'local' };
+  if (isLocal(request)) return localCaller(request.headers[SUDO_USER_HEADER]);
   const found = tokens.find(credentialIn(request));
   if (found?.id === NODE_ID) return { kind: 'local', isOtherNode: true };
   return found === null

@@ -9,7 +9,10 @@ import type { HostWorld } from './world.ts';
 
 type Recorder = Pick<HostWorld, 'log' | 'trustedProxies'>;
 
-export const nameOf = (caller: Caller): string => (caller.kind === 'token' ? caller.user : 'root');
+export const nameOf = (caller: Caller): string =>
+  caller.kind === 'token'
+    ? caller.user
+    : ((caller.kind === 'local' ? caller.sudoUser : null) ?? 'root');
 
 function credentialOf(caller: Caller): string {
   if (caller.kind === 'stranger') return 'no token';

@@ -1,4 +1,5 @@
 /** Finds out how this host reaches each member, and which members have yet to join. It changes nothing. */
+import { closedApiPortText } from '../closed-api-port.ts';
 import { routes } from '../../api/routes.ts';
 import type { WantedRing } from '../../apply/file/wanted-ring.ts';
 import type { ListedMember } from '../../apply/ring/plan-members.ts';
@@ -125,6 +126,10 @@ async function reachOne(
     return found('untrusted', unchecked);
   if (known === undefined || code === 'host-unknown') return found('silent');
   if (role === 'arbitrator') return found('silent', unchecked);
+  if (code === 'host-offline' && !skipsOffline && (await isAnswering(known, ring))) {
+    const closed = await closedApiPortText(memberAt(context, address), label);
+    return found('silent', problem(code, `all sites must answer, and ${closed} (${message})`));
+  }
   return found('silent', siteDown(failure, listed, skipsOffline));
 }
 

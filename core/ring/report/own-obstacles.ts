@@ -127,4 +127,4 @@ export function revokeUnknown(
 }
 
 const abstainingText = (seconds: number): string =>
-  `this member may have forgotten earlier votes: for up to ${String(seconds)} s it neither votes nor takes the ticket`;
+  `this member is new, or may have forgotten earlier votes: for up to ${String(seconds)} s it neither votes nor takes the ticket`;

@@ -76,9 +76,12 @@ const texts = {
   ],
   'failed-stop': [
     'a site has no fencing',
-    'configure a fence device there, or at an embedded site set watchdog or self-fence in NAME.local.conf',
+    'set watchdog or self-fence in NAME.local.conf there, or configure a fence device, which Pacemaker needs',
   ],
-  'unguarded-host': ['an embedded site has no watchdog', 'set watchdog in NAME.local.conf there'],
+  'unguarded-host': [
+    'a site without Pacemaker has no watchdog',
+    'set watchdog in NAME.local.conf there',
+  ],
   'booth-member': ['a member runs booth or an early release', 'install this release there'],
   'lease-not-enforced': [
     'a Pacemaker site has no lease rules',

@@ -1,4 +1,6 @@
 /** Runs `geo doctor`, which checks files, daemon, members, clocks and tickets, and says what to do. */
+import { localConfigPath } from '../../../client/here/config-file.ts';
+import { lacksRoot } from '../../../host/sudo-user.ts';
 import { hasErrors, type Severity } from '../../../base/problem.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { mergeLocalConfig } from '../../../ring/config/local-config.ts';
@@ -49,11 +51,17 @@ export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> 
   return worst === 'error' ? exitCode.failure : exitCode.attention;
 }
 
-const forRing = (path: string, { message, next, ...found }: Diagnosis): Diagnosis => ({
-  ...found,
-  message: withRingName(path, message),
-  ...(next === undefined ? {} : { next: withRingName(path, next) }),
-});
+/** Makes commands and file names fit this ring and this user. */
+function forRing(path: string, { message, next, ...found }: Diagnosis): Diagnosis {
+  const fitted = (text: string): string =>
+    withRingName(path, text).replaceAll('NAME.local.conf', () => localConfigPath(path));
+  const remedy = lacksRoot(message) ? 'run the command with sudo' : next;
+  return {
+    ...found,
+    message: fitted(message),
+    ...(remedy === undefined ? {} : { next: fitted(remedy) }),
+  };
+}
 
 /** Runs all checks; skips those that need the result of a failed check. */
 export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<readonly Diagnosis[]> {
@@ -140,7 +148,12 @@ async function exposureChecks(here: Here): Promise<readonly Diagnosis[]> {
     );
   const found = [
     ...exposures(knowledge).map(({ exception, cause, remedy }) =>
-      bad('guarantee', 'notice', `exposed to the exception ${exception}: ${cause}`, remedy),
+      bad(
+        'guarantee',
+        'notice',
+        `${cause}, so in rare cases a service could run twice (exception ${exception})`,
+        remedy,
+      ),
     ),
     ...unknown,
   ];

@@ -1,4 +1,6 @@
 /** Names what removed members and earlier releases have left open. Most are notes, so that an upgrade changes no exit code. */
+import { closedApiPortText } from '../../../operations/closed-api-port.ts';
+import { memberAt, type OperationContext } from '../../../operations/context.ts';
 import { bad, good, type Diagnosis } from '../../../base/diagnosis.ts';
 import {
   formerKnowers,
@@ -21,15 +23,23 @@ export async function securityChecks({
   here,
   flags,
 }: Pick<Call, 'here' | 'flags'>): Promise<readonly Diagnosis[]> {
-  const survey = await surveySecurity({
+  const context: OperationContext = {
     here: () => here,
     knownHosts: flags.get('--known-hosts'),
     ringOptions: '',
     requestTimeoutMs: ANSWER_MS,
     inform: () => undefined,
     waitFor: () => undefined,
-  });
-  return survey.ok ? diagnoseSecurity(survey.value) : [];
+  };
+  const survey = await surveySecurity(context);
+  if (!survey.ok) return [];
+  // A note, because HTTPS may be off on purpose, and failovers do not need it.
+  const closed = survey.value.members
+    .filter(({ access }) => access === 'no-https')
+    .map(async ({ address }) =>
+      bad('https', 'notice', await closedApiPortText(memberAt(context, address), address)),
+    );
+  return [...(await Promise.all(closed)), ...diagnoseSecurity(survey.value)];
 }
 
 export function diagnoseSecurity(survey: SecuritySurvey): readonly Diagnosis[] {

@@ -1,4 +1,5 @@
 /** Runs `geo ui`, which prints a link to the web page of this member. */
+import { sudoUser } from '../../../host/sudo-user.ts';
 import { LinkMade } from '../../../api/page-documents.ts';
 import { problem } from '../../../base/problem.ts';
 import { askApi } from '../../../client/ask-api.ts';
@@ -20,7 +21,7 @@ export async function openPage(call: Call, terminal: Terminal): Promise<ExitCode
     return tellErrors(terminal, [problem('usage', message)]);
   }
   const rights = wanted.includes('operate') ? sessions.operate : sessions.read;
-  const body = { user: call.flags.get('--user') ?? loginName(), rights };
+  const body = { user: call.flags.get('--user') ?? sudoUser() ?? 'root', rights };
   const asked = { method: 'POST', path: '/ui-links', body, timeoutMs: REQUEST_MS } as const;
   const peer = await peerOrHostService(call.here);
   if (!peer.ok) return tellErrors(terminal, [peer.error]);
@@ -37,7 +38,3 @@ export async function openPage(call: Call, terminal: Terminal): Promise<ExitCode
   }
   return exitCode.success;
 }
-
-/** Who called sudo, for log and history. */
-const loginName = (): string =>
-  (process.env['SUDO_USER'] ?? 'root').replaceAll(/[^A-Za-z0-9_.:@-]/g, '_').slice(0, 64);

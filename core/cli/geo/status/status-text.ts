@@ -217,10 +217,11 @@ function resourceLines(
   paint: Paint,
   isOneTicket: boolean,
 ): readonly string[] {
-  if (cluster === null) return ['no cluster on this host'];
+  if (cluster === null) return ['no resources on this host'];
   const { resources } = cluster;
   if (resources.length === 0 && isOneTicket)
     return ['no resource of this site is tied to the ticket'];
+  if (resources.length === 0 && cluster.kind === 'embedded') return ['this site has no resources'];
   if (resources.length === 0) return [folded(`no resources in ${cluster.path}`, 2)];
   const column = columnAfter(
     resources.map(({ id }) => id),

@@ -161,13 +161,13 @@ test('what cannot be a configuration file is refused with the reason', async () 
   );
   expect(messages).toEqual([
     [
-      'config-missing: …/missing does not exist; "geo booth setup" or "geo join" writes it, or name another with -c',
+      'config-missing: …/missing does not exist; "geo apply FILE" creates a ring, "geo join" joins one, and -c names another file',
     ],
     ['config-not-regular: …/folder is not a regular file'],
     ['config-not-regular: …/pipe is not a regular file'],
     ['config-too-large: …/huge is larger than 1048576 bytes'],
     [
-      'config-missing: …/missing/x does not exist; "geo booth setup" or "geo join" writes it, or name another with -c',
+      'config-missing: …/missing/x does not exist; "geo apply FILE" creates a ring, "geo join" joins one, and -c names another file',
     ],
   ]);
 });
