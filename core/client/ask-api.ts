@@ -2,6 +2,8 @@
  * Sends HTTP requests to a daemon: on this host over its unix socket, to other hosts over HTTPS. Other
  * hosts must show the certificate that was trusted before; only then the token is sent.
  */
+import { SUDO_USER_HEADER } from '../api/caller-rights.ts';
+import { sudoUser } from '../host/sudo-user.ts';
 import { createHash } from 'node:crypto';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { Static, TSchema } from 'typebox';
@@ -69,8 +71,11 @@ const CONNECT_MS = 5000;
 /** Error code: the server showed a different certificate than the trusted one. */
 const CERTIFICATE_CHANGED = 'ERR_CERTIFICATE_CHANGED';
 
-const tokenHeader = (peer: ApiPeer): Exchange['headers'] =>
-  peer.kind === 'remote' ? { authorization: `Bearer ${peer.token}` } : {};
+function callerHeader(peer: ApiPeer): Exchange['headers'] {
+  if (peer.kind === 'remote') return { authorization: `Bearer ${peer.token}` };
+  const user = sudoUser();
+  return user === null ? {} : { [SUDO_USER_HEADER]: user };
+}
 
 /** Sends one request and checks the answer against its schema. */
 export async function askApi<T extends TSchema>(
@@ -80,7 +85,7 @@ export async function askApi<T extends TSchema>(
   if (peer.kind === 'remote' && peer.isPcsd)
     return err(strange(peer, 'it runs pcsd, which does not support this request'));
   const headers = {
-    ...tokenHeader(peer),
+    ...callerHeader(peer),
     ...(body === undefined ? {} : { 'content-type': 'application/json' }),
   };
   const sent = body === undefined ? null : JSON.stringify(body);
@@ -103,7 +108,7 @@ export async function askText(
   const question = {
     method: 'GET',
     path,
-    headers: tokenHeader(peer),
+    headers: callerHeader(peer),
     body: null,
     timeoutMs,
   } as const;

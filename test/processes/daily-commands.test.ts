@@ -16,6 +16,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
     const words = [...line.split(' '), '-c', pathOf(member, 'ring.conf')];
     const { code, stdout, stderr } = await runCommand(join(distDirectory, 'geo'), words, {
       timeoutMs: 60_000,
+      env: { SUDO_USER: 'anna' },
     });
     return { code, stdout, text: `${stdout}${stderr}`.replaceAll(/\s+/g, ' ') };
   }
@@ -88,7 +89,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
       text: expect.stringContaining('t is at lyon'),
     });
     expect((await geo(1, 'history --site lyon')).text).toMatch(
-      /t: moved from paris to lyon by root/,
+      /t: moved from paris to lyon by anna/,
     );
   });
 

@@ -60,7 +60,10 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   }
   const stopping = otherStoppingSite(facts);
   if (stopping !== undefined)
-    return none('paused', `a failover would wait until ${stopping} has stopped the service`);
+    return none(
+      'paused',
+      `a failover would wait until ${stopping} confirms that nothing runs there`,
+    );
   const waitMs = gateWaitMs(facts);
   if (waitMs === Infinity) return none('paused', PAUSED);
   const ordered = elected.toSorted((a, b) => standsMs(a, facts) - standsMs(b, facts));
@@ -147,7 +150,7 @@ function reportsOnlyTo(holder: SeenMember | null, member: SeenMember): boolean {
 const isStillStopping = ({ report }: SeenMember, { ticket, holder }: SiteFacts): boolean =>
   holder !== null && (ticketIn(report, ticket.ticket)?.waitingFor.length ?? 0) > 0;
 
-/** Every new holder would wait for it. It may be out of reach for reports, and still be heard by a voter. */
+/** Every new holder would wait for it, also if it only checks its resources after a boot. It may be out of reach for reports, and still be heard by a voter. */
 const otherStoppingSite = ({ ticket, ring, holder }: SiteFacts): string | undefined =>
   ring.present
     .flatMap(({ report }) => report?.takeovers?.[ticket.ticket]?.stopping ?? [])

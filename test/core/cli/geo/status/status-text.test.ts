@@ -312,6 +312,6 @@ db        ocf:heartbeat:pgsql
 test('says in words that there is nothing', () => {
   const nothing = { verdicts: [], ring: null, readiness: null, cluster: null };
   expect(renderStatus(nothing, plain)).toBe(
-    'no tickets are configured\n\nno cluster on this host\n',
+    'no tickets are configured\n\nno resources on this host\n',
   );
 });
