@@ -143,6 +143,18 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
     await until(1, 'status', /next: lyon \(ready\)/);
   });
 
+  test('a drill does not leave a holder that is in standby', async () => {
+    expect(await geo(1, 'property set geobooth-site-standby=true --force')).toMatchObject({
+      code: 0,
+    });
+    await until(2, 'status', /paris: t: this site is in standby/);
+    expect(await geo(2, 'drill t --stay 1s')).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('t could not return to paris'),
+    });
+    expect(await geo(1, 'unstandby')).toMatchObject({ code: 0 });
+  });
+
   test('a resource that keeps failing is named first, and is in the history of every member', async () => {
     for (const count of [1, 2]) {
       rmSync(pathOf(1, 'web'));

@@ -92,7 +92,7 @@ async function chooseTarget(
   const reasons = plans
     .map(({ to, plan }) => `${to}: ${obstacleText(plan.obstacles, order.purpose)}`)
     .join('; ');
-  const message = `no other site can take ${order.ticket}${reasons === '' ? '' : ` (${reasons})`}`;
+  const message = `no other site can take ${order.ticket}${reasons === '' ? '' : `: ${reasons}`}`;
   return err(problem('move-no-target', message));
 }
 

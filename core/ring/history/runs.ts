@@ -60,13 +60,18 @@ export const removingRun = (
 ): Run | undefined =>
   runs.find((run) => isDuring(run, epochMs) && run.changes.includes(`removed ticket ${ticket}`));
 
+/** A member may notice an outage only after the run has ended. */
+const SEEN_MS = 12_000;
+
 /** The cause of such an outage names the run. */
 export function stoppingRun(runs: readonly Run[], outage: RecordedOutage): Run | undefined {
   const cause = firstCause(outage);
   if (!cause.startsWith('a planned stop at ') || outage.failures.length > 0) return undefined;
   return runs.findLast(
-    ({ operation, user, host, fromEpochMs }) =>
+    ({ operation, user, host, fromEpochMs, untilEpochMs }) =>
       fromEpochMs <= outage.untilEpochMs &&
+      // A member that was down has no record of the run, and must not blame an earlier one.
+      outage.fromEpochMs <= untilEpochMs + SEEN_MS &&
       cause.includes(`for geo ${operation} `) &&
       cause.endsWith(` by ${user} on ${host}`),
   );

@@ -218,8 +218,8 @@ function noWayBack(
   from: SiteObservation,
 ): readonly Obstacle[] {
   if (purpose !== 'drill' || from.kind !== 'report') return [];
-  return from.ticket.obstacles
-    .filter(({ code }) => code === 'site-standby' || code === 'prerequisite-manual')
+  return (from.ticket.warnings ?? [])
+    .filter(({ code }) => code === 'site-standby')
     .map((one) => withRemedy(one, home))
     .map((one) => ({ ...one, message: `${ticket} could not return to ${home}: ${one.message}` }));
 }

@@ -31,7 +31,13 @@ import type {
 import { copiesKnownHere } from './copy-report.ts';
 import { startWaitOf, stoppingSites, takeoverWaitMs } from './gate-report.ts';
 import { changeUnderWay } from './members-change.ts';
-import { frozenTicket, ownObstacles, unstoredGrant, unstoredRevoke } from './own-obstacles.ts';
+import {
+  exclusion,
+  frozenTicket,
+  ownObstacles,
+  unstoredGrant,
+  unstoredRevoke,
+} from './own-obstacles.ts';
 import { isHeldHere } from './ring-snapshot.ts';
 import { slowStopsWarning } from './slow-stops.ts';
 import { membersWithoutRecord, withKeeper } from './with-keeper.ts';
@@ -267,6 +273,10 @@ function ticketReport(
     ...membersWithoutRecord(member, slot),
     ...(isHeld ? [] : [...unstoredRevoke(slot), ...ownObstacles(member, moment, slot), ...full]),
   ];
+  // The holder keeps its ticket in standby, but would not get it back.
+  const standby = isHeld
+    ? exclusion(member, slot).filter(({ code }) => code === 'site-standby')
+    : [];
   return {
     ticket: name,
     isHeldHere: isHeld,
@@ -276,7 +286,7 @@ function ticketReport(
     ...leaseFacts(member, slot),
     ...fromCluster(
       cluster,
-      [...slowStops(slot, longestStopMs), ...tightLease(member, slot)],
+      [...slowStops(slot, longestStopMs), ...tightLease(member, slot), ...standby],
       member.setup.key,
     ),
     waitingFor: isHeld ? [] : waitingFor.slice(0, RESOURCES_MAX),

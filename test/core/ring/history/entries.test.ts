@@ -265,6 +265,19 @@ test.each<[string, Row[], string[]]>([
     [`10 db: granted to A by root, forced: it has no quorum; ${LATE}`],
   ],
   [
+    'the outage of a geo apply that this member has missed',
+    [
+      run(10, 'begun', []),
+      run(11, 'done', []),
+      down(100, 'A', 'a planned stop at A, for geo apply ring.yaml by alice on h', 'operator'),
+      up(102, 'A', 2),
+    ],
+    [
+      '10 geo apply ring.yaml by alice on h',
+      '100 db: down for 2.0 s, then up again at A: a planned stop at A, for geo apply ring.yaml by alice on h',
+    ],
+  ],
+  [
     'a geo apply that removes the ticket',
     [
       run(10, 'begun', ['removed ticket db']),

@@ -162,7 +162,7 @@ test('a drill does not leave a site in standby, to which it could not return', (
     next: 'geo unstandby',
   };
   const from = (
-    home.kind === 'report' ? { ...home, ticket: { ...home.ticket, obstacles: [standby] } } : home
+    home.kind === 'report' ? { ...home, ticket: { ...home.ticket, warnings: [standby] } } : home
   ) as SiteObservation;
   const seen = { from, to: siteWith('stopped', 'web'), ...ring };
   expect(planMove(order, seen).obstacles).toEqual([]);
