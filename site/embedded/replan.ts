@@ -1,8 +1,8 @@
 /** Makes a new plan when the state has changed, and starts the operations that can run now. */
 import { withFailuresCleared } from '../../core/cluster/cib/fail-count.ts';
 import { historyOf, nodeStateOf } from '../../core/cluster/cib/query.ts';
-import type { Cib } from '../../core/cluster/cib/model.ts';
 import { withoutLastFailure, withoutOperation } from '../../core/cluster/cib/patch-history.ts';
+import { withAllStopping } from '../../core/cluster/scheduler/cluster/settings.ts';
 import type { Action, Transition } from '../../core/cluster/scheduler/host-plan.ts';
 import { failureTimeoutS } from '../../core/cluster/scheduler/history/fail-counts.ts';
 import { sceneOf } from '../../core/cluster/scheduler/host-state.ts';
@@ -49,10 +49,16 @@ function makePlan(turn: Turn): Transition {
   const context = scheduleContextOf(state, moment.epochMs);
   const transition =
     state.shutdown?.stopResources === true || state.fencing !== null || state.leaving !== null
-      ? schedule(withAllStopping(state.cib), {
-          ...context,
-          doubts: withoutUnconfirmed(state.unreliableGrants),
-        })
+      ? schedule(
+          withAllStopping(
+            state.cib,
+            state.fencing === null ? 'the site shuts down' : 'the host fences itself',
+          ),
+          {
+            ...context,
+            doubts: withoutUnconfirmed(state.unreliableGrants),
+          },
+        )
       : schedule(state.cib, context);
   turn.state = {
     ...state,
@@ -239,8 +245,3 @@ const withoutUnconfirmed = (
   grants: EmbeddedState['unreliableGrants'],
 ): EmbeddedState['unreliableGrants'] =>
   new Map([...grants].filter(([, doubt]) => doubt !== 'unconfirmed'));
-
-const withAllStopping = (cib: Cib): Cib => ({
-  ...cib,
-  properties: new Map([...cib.properties, ['stop-all-resources', 'true']]),
-});

@@ -21,6 +21,7 @@ export interface Settings {
   readonly isMaintenance: boolean;
   readonly placement: Placement;
   readonly isStoppingAll: boolean;
+  readonly stopAllReason: string;
   readonly isStoppingOrphans: boolean;
   readonly isCancellingOrphans: boolean;
   readonly isProbing: boolean;
@@ -28,6 +29,18 @@ export interface Settings {
   /** Null when node health is not used. */
   readonly health: HealthScores | null;
 }
+
+/** Exists only in memory, so that no explanation names a property that the operator never set. */
+const STOP_ALL_REASON = 'geobooth-stop-all-reason';
+
+export const withAllStopping = (cib: Cib, reason: string): Cib => ({
+  ...cib,
+  properties: new Map([
+    ...cib.properties,
+    ['stop-all-resources', 'true'],
+    [STOP_ALL_REASON, reason],
+  ]),
+});
 
 export function settingsOf(cib: Cib, nowEpochS: number): Settings {
   const isFencing = clusterFlag(cib, 'fencing-enabled', true);
@@ -45,6 +58,9 @@ export function settingsOf(cib: Cib, nowEpochS: number): Settings {
     isMaintenance: clusterFlag(cib, 'maintenance-mode', false),
     placement: placementOf(cib),
     isStoppingAll: clusterFlag(cib, 'stop-all-resources', false),
+    stopAllReason:
+      cib.properties.get(STOP_ALL_REASON) ??
+      'the cluster stops all resources (stop-all-resources=true)',
     isStoppingOrphans: clusterFlag(cib, 'stop-removed-resources', true),
     isCancellingOrphans: clusterFlag(cib, 'cancel-removed-actions', true),
     isProbing: clusterFlag(cib, 'enable-startup-probes', true),

@@ -78,8 +78,7 @@ function reasonsAgainst(run: Run, rsc: PrimitiveRsc, node: Node | null): readonl
   const reasons: string[] = [];
   if (rsc.whyNot !== null) reasons.push(rsc.whyNot);
   if (rsc.isOrphan) reasons.push('it was deleted from the configuration');
-  if (run.settings.isStoppingAll)
-    reasons.push('the cluster stops all resources (stop-all-resources=true)');
+  if (run.settings.isStoppingAll) reasons.push(run.settings.stopAllReason);
   if (metaOf(run, rsc, 'target-role')?.toLowerCase() === 'stopped') {
     reasons.push(
       metaOf(run, rsc, STOPPED_UNTIL) === null

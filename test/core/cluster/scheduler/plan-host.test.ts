@@ -4,6 +4,8 @@ import {
   ticketDependents,
 } from '../../../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { sceneOf } from '../../../../core/cluster/scheduler/host-state.ts';
+import { withAllStopping } from '../../../../core/cluster/scheduler/cluster/settings.ts';
+import { schedule } from '../../../../core/cluster/scheduler/plan-host.ts';
 import { type Site, cibOf, planned, reasonFor, steps } from './site.ts';
 
 /** A group of three gated by a ticket, all running. */
@@ -563,4 +565,11 @@ it('every action stands behind all it waits for', () => {
     seen.add(key);
   }
   expect(seen.size).toBeGreaterThan(4);
+});
+
+it('gives the shutdown as the reason for its stops, and no property that nobody has set', () => {
+  const context = { nowEpochS: 1001, node: 'alpha', inFlight: [], doubts: new Map() };
+  const plan = schedule(withAllStopping(cibOf(one), 'the site shuts down'), context);
+  expect(plan.actions.map(({ reason }) => reason).join()).toContain('the site shuts down');
+  expect(JSON.stringify(plan.actions)).not.toContain('stop-all-resources');
 });
