@@ -7,7 +7,13 @@ import { err, ok, warning, type Problem, type Result } from '../../base/problem.
 import type { ApiPeer } from '../../client/ask-api.ts';
 import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
 import { peerOf } from '../../client/find-peer.ts';
-import { HostsByName, type KnownHost } from '../../client/known-hosts.ts';
+import { knownHostsPath } from '../../client/known-hosts-path.ts';
+import {
+  HostsByName,
+  knownHost,
+  readKnownHosts,
+  type KnownHost,
+} from '../../client/known-hosts.ts';
 import { handleFor, isAnswering } from '../../client/member-handle.ts';
 import { requestRoute } from '../../client/route-request.ts';
 import { hostsAmong } from '../../ring/config/witness-address.ts';
@@ -129,6 +135,16 @@ async function workingToken(
   if (host === undefined) return null;
   const caller = await askCaller(peerOf(member, host));
   return caller.ok && caller.value.rights.includes('administer') ? host : null;
+}
+
+/** This host trusts some of these members, but not all, as after a join while one of them was down. */
+export async function isTrustIncomplete(
+  context: OperationContext,
+  members: readonly string[],
+): Promise<boolean> {
+  const hosts = await readKnownHosts(knownHostsPath(context.knownHosts));
+  const trusted = members.filter((member) => hosts.ok && knownHost(hosts.value, member).ok);
+  return trusted.length > 0 && trusted.length < members.length;
 }
 
 /** Runs the operation as a step of another one. A withdrawn token is only a warning here, so that the rest is completed. */

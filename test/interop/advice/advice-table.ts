@@ -76,6 +76,13 @@ export const untilUpOnce = (
     PATIENCE,
   );
 
+export const untilLeaseEnds = (lab: AdviceLab, at: string): Promise<unknown> =>
+  waitUntil(
+    'the end of the lease',
+    async () => (await readinessAt(lab, at)).tickets[0].holder === null,
+    PATIENCE,
+  );
+
 /** Returns whether the next row can use the ring. */
 async function runRow(lab: AdviceLab, rowFor: Table[string]): Promise<boolean> {
   const holder = await untilUpOnce(lab, lab.members, true);

@@ -15,24 +15,16 @@ export const withoutCommand: readonly string[] = `
 
 /** They suggest a command, but no row runs it for them. */
 export const notFollowed: readonly (readonly [problem: string, command: string, why: string])[] = [
-  ['witness-clock', 'chronyc', 'Azurite does not check the time of a request'],
-  ['witness-unsafe', 'geo booth witness add', 'it needs a store that breaks its rules'],
   [
-    'witness-outdated',
-    'geo booth witness add',
-    'it needs a witness that has missed two changes of the members',
+    'no-daemon',
+    'pcs',
+    'pcs starts a cluster through systemd, which these hosts lack; test/packages/hosts/two-nodes.test.ts runs the command after a reboot',
   ],
   [
-    'database-stalled',
-    'geo postgres primary',
-    'it needs a keeper that is reachable, but does not answer',
+    'checkpoints',
+    'geo cluster cib',
+    'Pacemaker 2.1.5 of these hosts does not cause the note; test/packages/hosts/two-nodes.test.ts sees it, and runs the restore',
   ],
-  [
-    'data-ahead',
-    'geo postgres standby',
-    'it needs a primary that has lost commits without a decision of an operator',
-  ],
-  ['no-daemon', 'pcs', 'pcs starts a cluster through systemd, which these hosts lack'],
   ['certificate', 'geo host auth', 'the row runs it, but not as a copy, because it needs a token'],
   [
     'stops-too-long',
@@ -44,5 +36,4 @@ export const notFollowed: readonly (readonly [problem: string, command: string, 
     'geo booth ticket unstandby',
     'only the log has that advice; ticket-standby has a row',
   ],
-  ['checkpoints', 'geo cluster cib', 'it says how to save a configuration, and the note stays'],
 ];

@@ -18,20 +18,12 @@ async function delayRenewal(ring: Situation): Promise<void> {
     holder,
     'geo booth ticket update db expire=60 short-lease=40 && geo booth sync --activate',
   );
-  const { headroomMs } = await waitUntil(
-    'a short lease',
-    async () => {
-      const now = await ticket();
-      return now.headroomMs > 15_000 && now.leaseLeftMs <= 40_000 && now;
-    },
-    PATIENCE,
-  );
+  const untilLease = (what: string, isWanted: (leftMs: number) => boolean) =>
+    waitUntil(what, async () => isWanted((await ticket()).leaseLeftMs), PATIENCE);
+  await untilLease('a short lease', (leftMs) => leftMs > 30_000 && leftMs <= 40_000);
   await say(holder, drop('output', 'udp dport 9929'));
-  await waitUntil(
-    'a late renewal',
-    async () => (await ticket()).leaseLeftMs < 34_000 - 0.55 * headroomMs,
-    PATIENCE,
-  );
+  // A renewal has about 30 s, because it begins after 5 s and the stop needs 4 s.
+  await untilLease('a late renewal', (leftMs) => leftMs < 18_000);
   await say(holder, HEAL);
 }
 

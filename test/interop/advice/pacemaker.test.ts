@@ -33,8 +33,19 @@ async function pacemakerLab(register: (hosts: DatabaseHosts) => void): Promise<A
     await hosts.say(name, `ln -s ${distDirectory}/agents /usr/lib/ocf/resource.d/geobooth`);
   await startPacemakerSite('lyon', nodes);
   // These hosts have no systemd that would start it.
-  await hosts.say(node, 'geo host serve >/dev/null 2>&1 </dev/null &');
-  await waitUntil('geo host serve', () => hosts.say(node, 'ss -Hltn sport 19929 | grep LISTEN'));
+  for (const { name } of nodes) {
+    await hosts.say(name, 'geo host serve >/dev/null 2>&1 </dev/null &');
+    await waitUntil(
+      'geo host serve',
+      () => hosts.say(name, 'ss -Hltn sport 19929 | grep LISTEN'),
+      PATIENCE,
+    );
+  }
+  await hosts.say(
+    node,
+    `geo host auth ${SPARE}`,
+    await hosts.say(SPARE, 'geo token create --right administer 2>/dev/null'),
+  );
   await setUpRing(hosts, 'expire=60 renewal-freq=5 timeout=1 retries=3 acquire-after=200', SITE);
   await hosts.say(SPARE, `cp -a ${hosts.folderOf(node)}/etc-booth/. /etc/booth`);
   await hosts.say(
@@ -47,12 +58,6 @@ async function pacemakerLab(register: (hosts: DatabaseHosts) => void): Promise<A
     'the daemon of lyon',
     () => hosts.say(node, 'ss -Hltn sport 9929 | grep LISTEN'),
     PATIENCE,
-  );
-  // The arbitrator has joined while nothing answered at the address of this site.
-  await hosts.say(
-    node,
-    `geo host auth ${addresses[arbitrator]}`,
-    await hosts.say(arbitrator, 'geo token create --right administer 2>/dev/null'),
   );
   await hosts.say(embedded, 'geo grant db -w');
   return {
@@ -139,6 +144,7 @@ declareTable(['pacemaker', 'ocf-agents'], 'the advice for a Pacemaker site', pac
     at: node,
     provoke: () => say(node, `geo resource meta ${GROUP} resource-stickiness=`),
   }),
+  // The arbitrator has joined while the address of this site was down, so the sync has to exchange tokens with it first.
   'a long start would delay the end of a lease': ({ say }) => ({
     problem: 'lease-end',
     runs: 'geo booth ticket update',

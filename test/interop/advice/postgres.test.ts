@@ -1,4 +1,5 @@
 /** The advice for a PostgreSQL database. */
+import { expect } from 'vitest';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
 import {
@@ -8,9 +9,9 @@ import {
   setUpRing,
   sites,
 } from '../postgres/database-hosts.ts';
-import { type AdviceLab, declareTable, type Situation } from './advice-table.ts';
-import { PATIENCE } from './follow-advice.ts';
-import { arbitrator, hostOf } from './service-lab.ts';
+import { type AdviceLab, declareTable, type Situation, untilUpOnce } from './advice-table.ts';
+import { PATIENCE, readinessAt } from './follow-advice.ts';
+import { arbitrator, DAEMON_PID, hostOf } from './service-lab.ts';
 
 const DATA = '$(echo /var/lib/postgresql/[0-9]*)/main';
 
@@ -42,10 +43,15 @@ const whileStopped = ({ say }: Situation, site: string, script: string) =>
     script,
   );
 
+async function returnToSnapshot({ hosts, say, holder }: Situation): Promise<void> {
+  const folder = hosts.folderOf(holder);
+  await say(arbitrator, `cd ${folder}/var-lib-postgresql/[0-9]* && rm -r main && mv main.old main`);
+  await hosts.restorePower(holder);
+}
+
 /** The holder returns from a snapshot, and the site with the later commit is down. */
 async function loseCommits(ring: Situation): Promise<void> {
   const { hosts, say, holder, standby } = ring;
-  const folder = hosts.folderOf(holder);
   await say(
     holder,
     `cd / && runuser -u postgres -- pg_basebackup -D ${DATA}.old -c fast -N && rm ${DATA}.old/backup_manifest`,
@@ -60,9 +66,37 @@ async function loseCommits(ring: Situation): Promise<void> {
   await hosts.sql(holder, 'select pg_switch_wal(); create table later (); checkpoint');
   await waitUntil('a later floor', async () => (await floors()) !== before, PATIENCE);
   await Promise.all([holder, standby].map(hosts.cutPower));
-  await say(arbitrator, `cd ${folder}/var-lib-postgresql/[0-9]* && rm -r main && mv main.old main`);
+  await returnToSnapshot(ring);
+}
+
+/** The holder returns from a snapshot that is too recent for the ring to notice, and continues without the standby. */
+async function loseCommitsUnnoticed(ring: Situation): Promise<void> {
+  const { hosts, say, holder, standby } = ring;
+  // A suspended daemon cannot tell the ring of the commit.
+  await say(holder, `kill -STOP ${DAEMON_PID} && cp -a ${DATA} ${DATA}.old`);
+  await hosts.sql(holder, "insert into commits values ('lost')");
+  await Promise.all([holder, standby].map(hosts.cutPower));
+  await returnToSnapshot(ring);
+  await untilUpOnce(ring, [holder, arbitrator]);
+  await hosts.restorePower(standby);
+}
+
+/** Both sites boot, and the keeper of the standby hangs at its start. */
+async function bootWithHungKeeper(ring: Situation): Promise<void> {
+  const { hosts, holder, standby } = ring;
+  await Promise.all([holder, standby].map(hosts.cutPower));
+  hosts.write(
+    standby,
+    'boot.bash',
+    `printf '#!/usr/bin/env node\\nsetTimeout(() => {}, 600000)' >/run/hung; chmod +x /run/hung
+    mount --bind /run/hung "$programs/geobooth-keeper"`,
+  );
+  await hosts.restorePower(standby);
+  await waitUntil('the daemon of the standby', () => readinessAt(ring, standby), PATIENCE);
   await hosts.restorePower(holder);
 }
+
+const TOKENS = '/var/lib/geobooth/known-hosts.json';
 
 declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
   'a setting needs a restart': ({ say, holder }) => ({
@@ -143,6 +177,36 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
     provoke: () => loseCommits(ring),
     endsAt: ring.holder,
     restore: () => ring.hosts.restorePower(ring.standby),
+  }),
+  'the standby has commits that the holder has lost': (ring) => ({
+    problem: 'data-ahead',
+    runs: 'geo postgres standby',
+    provoke: () => loseCommitsUnnoticed(ring),
+    first: [
+      /save what you need/,
+      async () =>
+        expect(await ring.hosts.sql(ring.standby, 'select id from commits')).toContain('lost'),
+    ],
+    endsAt: ring.holder,
+  }),
+  'a change of the password waits for the standby': ({ hosts, say, holder, standby }) => ({
+    problem: 'rotation-unfinished',
+    runs: 'geo postgres rotate-password',
+    source: 'doctor',
+    at: holder,
+    provoke: async () => {
+      await say(standby, `mv ${TOKENS} ${TOKENS}.away && mkdir ${TOKENS}`);
+      expect((await hosts.run(holder, 'geo postgres rotate-password db')).code).toBe(1);
+    },
+    first: [/waits for/, () => say(standby, `rmdir ${TOKENS} && mv ${TOKENS}.away ${TOKENS}`)],
+  }),
+  'the promotion waits for a keeper that does not start': (ring) => ({
+    problem: 'database-stalled',
+    runs: 'geo postgres primary',
+    described: ring.holder,
+    provoke: () => bootWithHungKeeper(ring),
+    endsAt: ring.holder,
+    changesRing: true,
   }),
   'a site that has released its server knows the password': ({ say, holder, standby }) => ({
     problem: 'password-known',

@@ -1,7 +1,7 @@
 /** The advice for problems of the resources at an embedded site. */
 import { waitUntil } from '../../support/wait-until.ts';
-import { declareTable, type Situation } from './advice-table.ts';
-import { PATIENCE } from './follow-advice.ts';
+import { declareTable, type Situation, untilLeaseEnds, untilUpOnce } from './advice-table.ts';
+import { followAdvice, PATIENCE } from './follow-advice.ts';
 import { LOCAL_CONF, replaceProgram, serviceLab, STATE, TIMES } from './service-lab.ts';
 
 async function failTwice({ say, holder, serving }: Situation): Promise<void> {
@@ -184,20 +184,34 @@ declareTable([], 'the advice for resources', serviceLab(), {
       ),
   }),
   'the host cannot be fenced': (ring) => {
-    const { say, hosts, holder, members } = ring;
+    const { say, hosts, holder, standby, members } = ring;
+    const left = members.filter((host) => host !== standby);
     return {
       problem: 'host-fenced',
       runs: 'poweroff',
       provoke: async () => {
-        await replaceProgram(ring, holder, 'poweroff', '[ "$*" = -f ]');
-        await say(holder, `echo 'self-fence = /bin/false' >>${LOCAL_CONF} && geo booth restart`);
+        await replaceProgram(ring, standby, 'poweroff', '[ "$*" = -f ]');
+        await say(standby, `echo 'self-fence = /bin/false' >>${LOCAL_CONF} && geo booth restart`);
+        await untilUpOnce(ring, members, true);
+        await say(holder, `geo move db ${standby}`);
         await say(
-          holder,
+          standby,
           'geo property set stonith-enabled=true && geo resource update svc op stop timeout=4s on-fail=fence --force && echo stop >/run/fail && rm /run/svc',
         );
       },
-      afterwards: [/switch this host off/, () => hosts.cutPower(holder)],
-      left: members.filter((host) => host !== holder),
+      afterwards: [
+        /switch this host off/,
+        async () => {
+          await hosts.cutPower(standby);
+          await untilLeaseEnds(ring, holder);
+          // No member can know that the host is off, so status asks for a forced grant next.
+          await followAdvice({ ...ring, members: left }, holder, {
+            problem: 'failover-paused',
+            runs: 'geo grant',
+          });
+        },
+      ],
+      left,
       changesRing: true,
     };
   },

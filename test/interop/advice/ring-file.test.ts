@@ -1,4 +1,5 @@
 /** The advice for a ring that is managed with a file. Its arbitrator only votes. */
+import { FORMER_TIE } from '../../../core/base/unfinished-apply.ts';
 import { atLabAddresses, cloud, FILE, lyon, operate, paris } from '../apply/applied-ring.ts';
 import { hostNames } from '../chapter/hosts.ts';
 import { addresses, type DatabaseHosts, makeDatabaseHosts } from '../postgres/database-hosts.ts';
@@ -79,6 +80,30 @@ declareTable([], 'the advice for a ring with a file', fileLab, {
     problem: 'key-differs',
     runs: 'geo booth pull',
     provoke: () => say(cloud, `${NEW_KEY} && geo booth reload`),
+  }),
+  'a run was interrupted while a resource changed its ticket': ({
+    hosts,
+    say,
+    sites,
+    holder,
+    standby,
+  }) => ({
+    problem: 'unfinished-apply',
+    runs: 'geo apply',
+    source: 'first lines',
+    says: /needs two tickets/,
+    fill,
+    provoke: async () => {
+      const start = standby === paris ? 'paris' : 'lyon';
+      operate(hosts, hostNames).save(
+        `${text}  old:\n    failover: 30s\n    start-at: ${start}\n    resources:\n      - { name: other, agent: ocf:geobooth:dummy, operations: { stop: { timeout: 4s } } }\n`,
+      );
+      await say(holder, `geo apply ${FILE}`);
+      // No signal hits the moment reliably, so this adds the constraint that such a run leaves behind.
+      for (const site of sites)
+        await say(site, `geo constraint ticket add old svc id=${FORMER_TIE}old-svc --force`);
+    },
+    changesRing: true,
   }),
   'a new site has only joined': ({ hosts, say }) => ({
     problem: 'not-a-member',

@@ -8,7 +8,7 @@ import {
 import { waitUntil } from '../../support/wait-until.ts';
 import { CUT, HEAL } from '../evidence/ring.ts';
 import { addresses } from '../postgres/database-hosts.ts';
-import { declareTable, type Situation } from './advice-table.ts';
+import { declareTable, type Situation, untilLeaseEnds } from './advice-table.ts';
 import { PATIENCE, readinessAt, rootOf } from './follow-advice.ts';
 import { arbitrator, serviceLab, STATE } from './service-lab.ts';
 
@@ -41,7 +41,19 @@ async function runOnBothSides(ring: Situation): Promise<void> {
   await say(standby, HEAL);
 }
 
-declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
+/** A grant is refused once a stop has failed, so it comes while the stop still runs. */
+async function grantDuringFailingStop(ring: Situation): Promise<void> {
+  const { say, holder, standby } = ring;
+  await say(
+    holder,
+    `geo resource create slow ocf:heartbeat:Delay startdelay=0 mondelay=0 stopdelay=60 op stop timeout=20s --ticket db --wait &&
+    { geo revoke db >/dev/null 2>&1 </dev/null & }`,
+  );
+  await untilLeaseEnds(ring, standby);
+  await say(standby, 'geo grant db >/run/granted 2>&1 </dev/null &');
+}
+
+declareTable(['nft', 'ocf-agents'], 'the advice for automatic tickets', serviceLab(), {
   'a ticket is frozen': (ring) => ({
     problem: 'ticket-frozen',
     runs: 'geo booth ticket unfreeze',
@@ -101,11 +113,7 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
           PATIENCE,
         );
         await hosts.cutPower(holder);
-        await waitUntil(
-          'the end of the lease',
-          async () => (await readinessAt(ring, standby)).tickets[0].holder === null,
-          PATIENCE,
-        );
+        await untilLeaseEnds(ring, standby);
       },
       says: /only if .* is lost/,
       restore: async () => {
@@ -118,6 +126,18 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
       },
     };
   },
+  'the new holder waits for a site that has failed to stop': (ring) => ({
+    problem: 'start-wait',
+    runs: 'geo grant',
+    source: 'first lines',
+    says: /has failed to stop the service; only if nothing runs there/,
+    at: ring.standby,
+    left: [ring.standby, arbitrator],
+    provoke: () => grantDuringFailingStop(ring),
+    first: [/only if nothing runs there/, () => ring.hosts.cutPower(ring.holder)],
+    endsAt: ring.standby,
+    changesRing: true,
+  }),
   'the last site has made the ticket manual': ({ hosts, say, holder, standby }) => ({
     problem: 'without-quorum',
     runs: 'geo revoke',

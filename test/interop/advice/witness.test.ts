@@ -1,9 +1,19 @@
 /** The advice for a witness. Its store is Azurite, whose probe is quick, and whose tokens can expire. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { instantOf } from '../../../core/base/instant.ts';
+import { parseConfig } from '../../../core/ring/config/parse.ts';
+import {
+  firstMemory,
+  memoryText,
+  readMemory,
+  withChanges,
+  type WitnessMemory,
+} from '../../../core/ring/witness/memory.ts';
 import { ACCOUNT, azuriteLine, sasToken } from '../../lab/object-stores.ts';
+import { storePrograms } from '../../support/machine.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { shellLine, STORE_HOST } from '../chapter/store-host.ts';
+import { hostStore, shellLine, STORE_HOST, STORE_URL } from '../chapter/store-host.ts';
 import {
   addresses,
   type DatabaseHosts,
@@ -11,9 +21,9 @@ import {
   setUpRingOfSites,
   sites,
 } from '../postgres/database-hosts.ts';
-import { type AdviceLab, declareTable, type Situation } from './advice-table.ts';
+import { type AdviceLab, declareTable, type Situation, untilUpOnce } from './advice-table.ts';
 import { PATIENCE } from './follow-advice.ts';
-import { CREATE, serviceLabOf, TIMES } from './service-lab.ts';
+import { CONF, CREATE, serviceLabOf, setClock, TIMES } from './service-lab.ts';
 
 const CONTAINER = `http://${addresses[STORE_HOST]}:10000/${ACCOUNT}/ring`;
 const SETTINGS = '/etc/booth/booth.witness';
@@ -71,7 +81,40 @@ const newObject = ({ hosts }: Situation) => ({
   restore: () => Promise.resolve((objects += 1)),
 });
 
-declareTable(['object-stores'], 'the advice for a witness', witnessLab, {
+/** The object as a later write would leave it. No site writes as often meanwhile. */
+async function changedObject(
+  { hosts }: Situation,
+  change: (memory: WitnessMemory) => WitnessMemory,
+): Promise<string> {
+  const text = await request(hosts, 'GET');
+  const { witness, location, serial } = JSON.parse(text);
+  const read = readMemory({ text, location }, { witness, answeredAt: instantOf(0), known: null });
+  if (!read.ok) throw new Error(read.error.message);
+  return memoryText(change({ ...read.value, serial: serial + 1000 }));
+}
+
+/** Only a ring that loses four members can leave its witness so far behind, so this writes the list that such a witness has. */
+async function outdateWitness(ring: Situation): Promise<void> {
+  const gone = [1, 2, 3, 4].map((last) => `arbitrator = 192.168.55.${last}\n`).join('');
+  const text = `${gone}${await ring.say(ring.holder, `cat ${CONF}`)}\n`;
+  const { config } = parseConfig(Buffer.from(text), { path: CONF, resolve: () => null });
+  const object = await changedObject(ring, (memory) => {
+    const members = firstMemory(memory, config.members).members.value;
+    return withChanges(memory, { tickets: new Map(), members }, instantOf(0));
+  });
+  await request(ring.hosts, 'PUT', object);
+}
+
+/** `witness add` refuses SeaweedFS 4.09, so the object and the settings are changed as if the store had been downgraded. */
+async function useUnsafeStore(ring: Situation): Promise<void> {
+  const store = await hostStore(ring.hosts, storePrograms.oldSeaweed);
+  const location = `${STORE_URL}/old`;
+  await store.request('PUT', 'old', await changedObject(ring, (one) => ({ ...one, location })));
+  const edit = `sed -i -e 's|^url = .*|url = ${location}|' -e '/^sas_token/{r ${store.credentials}' -e 'd}' ${SETTINGS}`;
+  await Promise.all(sites.map((site) => ring.say(site, edit)));
+}
+
+declareTable(['object-stores', 'faketime'], 'the advice for a witness', witnessLab, {
   'one site lacks the settings': ({ say, standby }) => ({
     problem: 'witness-unset',
     runs: 'geo booth witness update',
@@ -134,5 +177,35 @@ declareTable(['object-stores'], 'the advice for a witness', witnessLab, {
       await request(ring.hosts, 'PUT', old);
     },
     ...newObject(ring),
+  }),
+  'the witness has missed changes of the members': (ring) => ({
+    problem: 'witness-outdated',
+    runs: 'geo booth witness add',
+    provoke: () => outdateWitness(ring),
+    ...newObject(ring),
+  }),
+  'the store accepts racing writes': (ring) => ({
+    problem: 'witness-unsafe',
+    runs: 'geo booth witness add',
+    provoke: () => useUnsafeStore(ring),
+    ...newObject(ring),
+    changesRing: true,
+  }),
+  'the store is reached without TLS, and the next one refuses the time of a site': (ring) => ({
+    problem: 'witness-unencrypted',
+    runs: 'geo booth witness add',
+    source: 'doctor',
+    provoke: () => hostStore(ring.hosts),
+    fill: {
+      'HTTPS-URL': `${STORE_URL}/ring`,
+      FILE: join(ring.hosts.folderOf(STORE_HOST), 'witness.ini'),
+    },
+    // Unlike Azurite, SeaweedFS checks the time of a request.
+    restore: async () => {
+      await setClock(ring, ring.standby, 1200);
+      await ring.follow(ring.standby, { problem: 'witness-clock', runs: 'chronyc' });
+      await untilUpOnce(ring, sites, true);
+    },
+    changesRing: true,
   }),
 });

@@ -24,6 +24,7 @@ export const shellLine = (argv: readonly string[]): string =>
 
 export async function hostStore(
   hosts: Pick<Hosts<HostName>, 'run' | 'folderOf'>,
+  program?: string,
 ): Promise<HostedStore> {
   const folder = hosts.folderOf(STORE_HOST);
   const address = chapterAddresses[STORE_HOST];
@@ -56,7 +57,7 @@ export async function hostStore(
   };
   const line = seaweedLine(
     { folder: join(folder, 'store'), address, port: 443 },
-    { tls: [certificate, key] },
+    { program, tls: [certificate, key] },
   );
   const start = async (): Promise<void> => {
     // SeaweedFS keeps sockets in /tmp that are named by port, so each server needs a /tmp of its own.

@@ -7,9 +7,10 @@ import { configReport } from '../../../operations/config/config-report.ts';
 import { filesToSync } from '../../../operations/config/files-to-sync.ts';
 import { fetchConfig, pullOperation } from '../../../operations/config/pull-config.ts';
 import { memberAt } from '../../../operations/context.ts';
+import { completeTrust, isTrustIncomplete } from '../../../operations/trust/complete-trust.ts';
 import { boothPlace } from '../../terminal/booth-place.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
-import { contextOf, runChange } from '../../terminal/run-change.ts';
+import { contextOf, runChange, untilInterrupted } from '../../terminal/run-change.ts';
 import {
   printAnswerText,
   printJson,
@@ -61,8 +62,9 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
   const { flags } = call;
   const place = boothPlace(call);
   if (!place.ok) return misused(call, terminal, [place.error]);
+  const context = contextOf(call, terminal);
   const found = await filesToSync(
-    contextOf(call, terminal),
+    context,
     {
       activates: flags.has('--activate'),
       skipOffline: flags.has('--skip-offline'),
@@ -73,6 +75,13 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
   if (!found.ok) return tellErrors(terminal, found.error);
   const { wanted, warnings } = found.value;
   tellErrors(terminal, [...warnings, ...(wanted.activates ? await predictReload(call.here) : [])]);
+  const others = wanted.members.filter((member) => member !== wanted.self);
+  if (
+    !place.value.isDetached &&
+    !flags.has('--dry-run') &&
+    (await isTrustIncomplete(context, others))
+  )
+    tellErrors(terminal, await untilInterrupted((signal) => completeTrust(context, signal)));
   return sendConfig(wanted, call, terminal);
 }
 
