@@ -130,7 +130,7 @@ export function knownHost(
     ([known, { address }]) => known === name || address === name,
   );
   if (found !== undefined) return ok({ name: found[0], host: found[1] });
-  const message = `${name} is not a trusted host yet: run "geo token create" on ${name} (for changes, with --right administer), then "geo host auth ${name}" here; if it runs pcsd, only "geo host auth ${withPort(name, PCSD_PORT)}" here`;
+  const message = `${name} is not a trusted host yet: run "geo token create" on ${name} (for changes, with --right administer; for the key or a copy of the data, with --right key), then "geo host auth ${name}" here; if it runs pcsd, only "geo host auth ${withPort(name, PCSD_PORT)}" here`;
   return err(problem('host-unknown', message));
 }
 

@@ -18,6 +18,7 @@ import type { Clock, Defer } from '../../ring/member/ports.ts';
 import { driftPpm, type ClockReading } from '../../ring/view/clock-drift.ts';
 import type { HeardReport } from '../../ring/report/heard-reports.ts';
 import { contactIn, type MemberReport } from '../../ring/report/member-report.ts';
+import type { UdpState } from '../../ring/report/udp-path.ts';
 import { KEY_REFUSED } from '../../ring/readiness/reachability.ts';
 import type { ChangeNotices } from '../change-notices.ts';
 import type { Askers } from '../history/follow-log.ts';
@@ -165,14 +166,8 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
     latest: (peer, epochMs) => {
       const known = heardOf(peer.member);
       const why = canReport(peer) ? known.problem : (known.problem ?? noReport(peer));
-      const udp = paths.stateOf(peer);
-      return {
-        report: known.fresh?.report ?? null,
-        agoMs: known.fresh === null ? null : Math.max(0, epochMs - known.fresh.answeredEpochMs),
-        problem: why === null ? null : reportedProblem(why, keepsAsking(options, peer, known)),
-        clock: compareClocks(known.wall, known.clock),
-        ...(udp === undefined ? {} : { udp }),
-      };
+      const found = why && reportedProblem(why, keepsAsking(options, peer, known));
+      return latestOf(known, epochMs, { problem: found, udp: paths.stateOf(peer) });
     },
     isOutdated: ({ member: of }) => announced.has(of.id) && heardOf(of).failed === null,
     start: () =>
@@ -180,6 +175,20 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
         if (clock.now() >= dueAtMs(peer)) void renew(peer.member);
         paths.check(peer);
       }),
+  };
+}
+
+function latestOf(
+  { fresh, wall, clock }: Heard,
+  epochMs: number,
+  { problem: found, udp }: Pick<LatestReport, 'problem'> & { readonly udp: UdpState | undefined },
+): LatestReport {
+  return {
+    report: fresh?.report ?? null,
+    agoMs: fresh === null ? null : Math.max(0, epochMs - fresh.answeredEpochMs),
+    problem: found,
+    clock: compareClocks(wall, clock),
+    ...(udp === undefined ? {} : { udp }),
   };
 }
 

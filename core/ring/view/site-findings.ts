@@ -1,4 +1,5 @@
 /** Lists what each site reports about a ticket, and where the sites differ. */
+import { kindOf } from '../../base/data-kind-name.ts';
 import { hasNeverJoined, type SeenMember } from '../readiness/reachability.ts';
 import { APPLY_AGAIN, OUTDATED, outdatedSites } from '../readiness/outdated-sites.ts';
 import {
@@ -87,10 +88,11 @@ export function withExport(found: Finding, { ticket, ring, holder }: SiteFacts):
   );
   if (!model) return withRingFile(found, { ticket, ring, holder });
   // A copy of the resource of a database would have no data.
+  const { keeper } = ticketIn(model.report, ticket.ticket) ?? {};
   const byHand =
-    ticketIn(model.report, ticket.ticket)?.keeper === undefined
+    keeper === undefined
       ? `to print the commands that create the resources of another site, run on ${model.address}: geo resource config --output-format cmd`
-      : `run there: geo postgres standby ${ticket.ticket}`;
+      : `run there: geo ${kindOf(keeper)} standby ${ticket.ticket}`;
   const message = `${found.message}; apply your ring file, or ${byHand}`;
   return finding(found.code, found.member ?? null, message);
 }

@@ -36,28 +36,25 @@ describeWith(['linux', 'root', 'namespaces', 'nft', 'geobooth-build'], 'a firewa
     [arbitrator, ['incoming udp dport 9929 reject'], 'incoming UDP', UNPROTECTED],
     [arbitrator, ['incoming iif eth0 tcp dport 9929 reject'], 'incoming TCP', READY],
     [two, [`${fromArbitrator} tcp dport 9929 drop`], 'incoming TCP', READY, UNCONFIRMED],
-  ])(
-    'at %s with %j',
-    { timeout: TIMEOUT_MS },
-    async (host, rules, missing, verdict, atArbitrator = verdict) => {
-      const token = await succeed(hosts, one, 'geo booth ticket term db');
-      const wrong = rules.map((rule) => `add rule ip f ${rule}`);
-      await succeed(hosts, host, `nft '${[EMPTY, ...wrong].join('; ')}'`);
-      for (const member of hostNames) {
-        const first = `^db up at ${one}[^;]*; [^;]*${member === arbitrator ? atArbitrator : verdict}`;
-        const advice = `allow ${missing} port 9929 in the firewall of ${host}`;
-        await untilSaid(hosts, member, 'geo status', new RegExp(`${first}.* ${advice}`));
-      }
-      if (missing.includes('outgoing')) {
-        const move = await hosts.run(one, `geo move db ${two}`);
-        expect(move).toMatchObject({ code: 1, stderr: expect.stringContaining('UDP') as unknown });
-      }
-      const protocol = missing.slice(-3).toLowerCase();
-      for (const chain of missing.slice(0, -4).split(' and '))
-        await succeed(hosts, host, `nft insert rule ip f ${chain} ${protocol} dport 9929 accept`);
-      for (const member of hostNames)
-        await untilSaid(hosts, member, 'geo status', /^db up .*\(ready\)(?!.*firewall)/);
-      expect(await succeed(hosts, one, 'geo booth ticket term db')).toBe(token);
-    },
-  );
+  ])('at %s with %j', { timeout: TIMEOUT_MS }, async (host, rules, missing, ...verdicts) => {
+    const [verdict, atArbitrator = verdict] = verdicts;
+    const token = await succeed(hosts, one, 'geo booth ticket term db');
+    const wrong = rules.map((rule) => `add rule ip f ${rule}`);
+    await succeed(hosts, host, `nft '${[EMPTY, ...wrong].join('; ')}'`);
+    for (const member of hostNames) {
+      const first = `^db up at ${one}[^;]*; [^;]*${member === arbitrator ? atArbitrator : verdict}`;
+      const advice = `allow ${missing} port 9929 in the firewall of ${host}`;
+      await untilSaid(hosts, member, 'geo status', new RegExp(`${first}.* ${advice}`));
+    }
+    if (missing.includes('outgoing')) {
+      const move = await hosts.run(one, `geo move db ${two}`);
+      expect(move).toMatchObject({ code: 1, stderr: expect.stringContaining('UDP') as unknown });
+    }
+    const protocol = missing.slice(-3).toLowerCase();
+    for (const chain of missing.slice(0, -4).split(' and '))
+      await succeed(hosts, host, `nft insert rule ip f ${chain} ${protocol} dport 9929 accept`);
+    for (const member of hostNames)
+      await untilSaid(hosts, member, 'geo status', /^db up .*\(ready\)(?!.*firewall)/);
+    expect(await succeed(hosts, one, 'geo booth ticket term db')).toBe(token);
+  });
 });

@@ -41,7 +41,7 @@ const down = (second: number, site: string, why: string, by = 'cluster'): Row =>
   by,
   { why: `the service is down: ${why}` },
 ];
-const up = (second: number, site: string, seconds: number, term = 2, about = ''): Row => [
+const up = (second: number, site: string, seconds: number, { term = 2, about = '' } = {}): Row => [
   second,
   'service-up',
   site,
@@ -59,19 +59,19 @@ const grant = (second: number, site: string, by: string, term = 2): Row => [
   by,
   { term, why: 'this member has acknowledged its lease' },
 ];
-const ended = (second: number, way: string, by: string, result: string, more = {}): Row => [
+const ended = (second: number, way: string, result: string, { by = ROOT, ...more } = {}): Row => [
   second,
   'move',
   way.slice(-1),
   by,
   { term: 2, why: `the move from ${way} has ended: ${result}`, ...more },
 ];
-const move = (second: number, from: string, to: string, by: string, term = 2): Row[] => [
+const move = (second: number, [from = '', to = '']: string, by: string, term = 2): Row[] => [
   down(second, from, `a move from ${from} to ${to} by somebody`, 'operator'),
   [second + 1, 'revoke', from, by, { successor: to, term: term - 1 }],
   grant(second + 2, to, by, term),
-  up(second + 3, to, 3, term),
-  ended(second + 4, `${from} to ${to}`, by, `db is at ${to}`, { term }),
+  up(second + 3, to, 3, { term }),
+  ended(second + 4, `${from} to ${to}`, `db is at ${to}`, { by, term }),
 ];
 const failure = (second: number, site: string, why: string): Row => [
   second,
@@ -110,33 +110,33 @@ const FIRST = [
 ];
 
 test.each<[string, Row[], string[]]>([
-  ['a move', move(10, 'A', 'B', ROOT), ['10 db: moved from A to B by root; down for 3.0 s']],
+  ['a move', move(10, 'AB', ROOT), ['10 db: moved from A to B by root; down for 3.0 s']],
   [
     'a failback',
-    move(10, 'A', 'B', 'failback over HTTP at B'),
+    move(10, 'AB', 'failback over HTTP at B'),
     ['10 db: failback from A to B; down for 3.0 s'],
   ],
   [
     'a move whose operator is not known yet',
-    move(10, 'A', 'B', 'operator').slice(0, -1),
+    move(10, 'AB', 'operator').slice(0, -1),
     ['10 db: moved from A to B; down for 3.0 s'],
   ],
   [
     'a standby',
     [
       down(10, 'A', 'a move from A to B by root, while A was in standby', 'operator'),
-      ...move(10, 'A', 'B', ROOT).slice(1),
+      ...move(10, 'AB', ROOT).slice(1),
     ],
     ['10 db: moved from A to B by root; down for 3.0 s: A was in standby'],
   ],
   [
     'a move that returns',
     [
-      ...move(10, 'A', 'B', ROOT).slice(0, 3),
+      ...move(10, 'AB', ROOT).slice(0, 3),
       failure(13, 'B', 'does not start'),
-      ...move(13, 'B', 'A', ROOT, 3).slice(1, 3),
+      ...move(13, 'BA', ROOT, 3).slice(1, 3),
       up(16, 'A', 6, 3),
-      ended(17, 'A to B', ROOT, 'not moved, db is at A again', BACK),
+      ended(17, 'A to B', 'not moved, db is at A again', BACK),
     ],
     [
       '10! db: the move from A to B by root has failed; down for 6.0 s: app has failed at B: it does not start; not moved, db is at A again',
@@ -144,10 +144,7 @@ test.each<[string, Row[], string[]]>([
   ],
   [
     'a refused move after one that worked',
-    [
-      ...move(10, 'A', 'B', ROOT),
-      ended(20, 'B to A', ROOT, 'db stays at B, nothing has changed', BACK),
-    ],
+    [...move(10, 'AB', ROOT), ended(20, 'B to A', 'db stays at B, nothing has changed', BACK)],
     [
       '10 db: moved from A to B by root; down for 3.0 s',
       '20! db: the move from B to A by root has failed: db stays at B, nothing has changed',
@@ -155,14 +152,14 @@ test.each<[string, Row[], string[]]>([
   ],
   [
     'a move that dies after its hand-over',
-    [...move(10, 'A', 'B', ROOT).slice(0, 2), grant(30, 'B', 'failover'), up(31, 'B', 21)],
+    [...move(10, 'AB', ROOT).slice(0, 2), grant(30, 'B', 'failover'), up(31, 'B', 21)],
     ['10! db: failover from A to B; down for 21 s: it began as a move from A to B by somebody'],
   ],
   [
     'a drill',
     [
-      ...move(10, 'A', 'B', `drill of ${ROOT}`),
-      ...move(20, 'B', 'A', `drill of ${ROOT}`, 3),
+      ...move(10, 'AB', `drill of ${ROOT}`),
+      ...move(20, 'BA', `drill of ${ROOT}`, 3),
       [25, 'drill', 'B', ROOT, { why: 'db ran at B' }],
     ],
     ['10 db: drill by root: db ran at B'],
@@ -180,14 +177,18 @@ test.each<[string, Row[], string[]]>([
   ],
   [
     'a restart, whose failure is recorded after it',
-    [down(10, 'A', 'app has crashed at A'), up(11, 'A', 1, 1), failure(12, 'A', 'has crashed')],
+    [
+      down(10, 'A', 'app has crashed at A'),
+      up(11, 'A', 1, { term: 1 }),
+      failure(12, 'A', 'has crashed'),
+    ],
     ['10! db: down for 1.0 s, then up again at A: app has failed at A: it has crashed'],
   ],
   [
     'a failure, and the move with which an operator ends it',
     [
       down(10, 'A', 'app has crashed at A'),
-      ...move(600, 'A', 'B', ROOT).slice(1, 3),
+      ...move(600, 'AB', ROOT).slice(1, 3),
       up(610, 'B', 600),
     ],
     [
@@ -201,7 +202,7 @@ test.each<[string, Row[], string[]]>([
       down(10, 'A', 'A stopped answering'),
       [40, 'loss', 'A', 'expiry', LOST],
       grant(41, 'B', 'failover'),
-      up(42, 'B', 32, 2, 'at most '),
+      up(42, 'B', 32, { about: 'at most ' }),
     ],
     ['10! db: failover from A to B; down for at most 32 s: A stopped answering'],
   ],
@@ -341,11 +342,7 @@ test.each<[string, Row[], string[]]>([
 
 test('a choice keeps whole entries, and an outage that began earlier and has not ended', () => {
   const entries = historyEntries(
-    recordsOf([
-      ...move(10, 'A', 'B', ROOT),
-      ...move(20, 'B', 'C', ROOT, 3),
-      down(30, 'C', 'a crash'),
-    ]),
+    recordsOf([...move(10, 'AB', ROOT), ...move(20, 'BC', ROOT, 3), down(30, 'C', 'a crash')]),
   );
   const chosen = (choice) =>
     chooseEntries(entries, { site: null, sinceEpochMs: null, limit: 9, ...choice }).map(
