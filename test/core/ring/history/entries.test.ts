@@ -135,7 +135,7 @@ test.each<[string, Row[], string[]]>([
       ...move(10, 'AB', ROOT).slice(0, 3),
       failure(13, 'B', 'does not start'),
       ...move(13, 'BA', ROOT, 3).slice(1, 3),
-      up(16, 'A', 6, 3),
+      up(16, 'A', 6, { term: 3 }),
       ended(17, 'A to B', 'not moved, db is at A again', BACK),
     ],
     [
@@ -300,7 +300,7 @@ test.each<[string, Row[], string[]]>([
         'a planned stop at A, for geo apply /etc/ring.yaml (3f2a) by alice on h',
         'operator',
       ),
-      up(13, 'A', 2, 1),
+      up(13, 'A', 2, { term: 1 }),
       run(14, 'done', ['changed resource app (parameter port)', 'removed constraint order-a-b']),
     ],
     [
