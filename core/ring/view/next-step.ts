@@ -59,7 +59,7 @@ const unfinishedApply = ({ ticket, seen }: StepFacts): Step =>
     seen.find(({ address }) => address === ticket.leader)?.report,
     ticket.ticket,
   )?.resources.some(({ wrong }) => wrong?.includes(UNFINISHED_APPLY)) === true
-    ? { member: null, command: APPLY_AGAIN }
+    ? { member: ticket.leader, command: APPLY_AGAIN }
     : null;
 
 /** A site that has missed a run of `geo apply` gets its booth.conf and its resources from the next one. */

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { findFaketime } from '../../support/machine.ts';
 import { runOrThrow } from '../../support/run-command.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
 import {
   addresses,
@@ -11,7 +12,7 @@ import {
   sites,
 } from '../postgres/database-hosts.ts';
 import { type AdviceLab, type Situation, untilUpOnce } from './advice-table.ts';
-import { rootOf } from './follow-advice.ts';
+import { PATIENCE, rootOf } from './follow-advice.ts';
 
 export const arbitrator = 'arbitrator-node';
 export const TIMES = 'expire=16 renewal-freq=5 timeout=1 retries=3';
@@ -68,7 +69,12 @@ export async function withReset(lab: AdviceLab): Promise<AdviceLab> {
     for (const host of hostNames)
       await runOrThrow('bash', ['-ec', `cd ${hosts.folderOf(host)}; ${script}`]);
   };
-  await onDisks(`mkdir first; cp -a ${KEPT} first`);
+  // The copy fails if a daemon renames a file meanwhile.
+  await waitUntil(
+    'a copy of the disks',
+    () => onDisks(`rm -rf first; mkdir first; cp -a ${KEPT} first`).then(() => true),
+    PATIENCE,
+  );
   const reset = async () => {
     await Promise.all([...hostNames, 'client'].map(hosts.cutPower));
     await onDisks(`rm -r ${KEPT}; cp -a first/. .`);

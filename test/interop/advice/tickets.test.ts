@@ -46,11 +46,12 @@ async function grantDuringFailingStop(ring: Situation): Promise<void> {
   const { say, holder, standby } = ring;
   await say(
     holder,
-    `geo resource create slow ocf:heartbeat:Delay startdelay=0 mondelay=0 stopdelay=60 op stop timeout=20s --ticket db --wait &&
+    `geo resource create slow ocf:heartbeat:Delay startdelay=0 mondelay=0 stopdelay=15 op stop timeout=25s --ticket db &&
+    geo constraint order svc then slow --wait && echo stop >/run/fail &&
     { geo revoke db >/dev/null 2>&1 </dev/null & }`,
   );
   await untilLeaseEnds(ring, standby);
-  await say(standby, 'geo grant db >/run/granted 2>&1 </dev/null &');
+  console.log(await ring.hosts.run(standby, 'timeout 25 geo grant db'));
 }
 
 declareTable(['nft', 'ocf-agents'], 'the advice for automatic tickets', serviceLab(), {

@@ -67,6 +67,15 @@ export function restoreSteps(database: LocalDatabase, server: FoundServer): read
       `${server.pgdata} has no backup to recover, so the primary continues with the data as it is`,
     );
   return [
+    // The cluster stops the resource only after a promotion has ended, and that waits for every site that is not marked.
+    ...(!isBackup && postmasterOf(server) !== null
+      ? [
+          {
+            what: 'stop waiting for the commits of the other sites',
+            run: () => markOtherSites(database),
+          },
+        ]
+      : []),
     {
       what: `stop the resource ${resourceId(database)}`,
       run: (signal) => stopResource(database, signal),
