@@ -41,20 +41,27 @@ async function runOnBothSides(ring: Situation): Promise<void> {
   await say(standby, HEAL);
 }
 
-/** A grant is refused once a stop has failed, so it comes while the stop still runs. */
-async function grantDuringFailingStop(ring: Situation): Promise<void> {
+/** The standby wins the ticket while the holder is cut off, and hears of the failed stop while it still waits. */
+async function failOverWithFailedStop(ring: Situation): Promise<void> {
   const { say, holder, standby } = ring;
-  await say(
-    holder,
-    `geo resource create slow ocf:heartbeat:Delay startdelay=0 mondelay=0 stopdelay=15 op stop timeout=25s --ticket db &&
-    geo constraint order svc then slow --wait && echo stop >/run/fail &&
-    { geo revoke db >/dev/null 2>&1 </dev/null & }`,
+  const ticket = async () => (await readinessAt(ring, standby)).tickets[0];
+  await say(holder, 'geo resource update svc op stop timeout=60s --wait && echo stop >/run/fail');
+  await waitUntil(
+    'the longer stop to be known',
+    async () =>
+      (await readinessAt(ring, standby)).findings.some(({ state }) => state === 'slow-stops'),
+    PATIENCE,
   );
-  await untilLeaseEnds(ring, standby);
-  console.log(await ring.hosts.run(standby, 'timeout 25 geo grant db'));
+  await say(holder, CUT);
+  await waitUntil(
+    'the election',
+    async () => (await ticket()).holder === addresses[standby],
+    PATIENCE,
+  );
+  await say(holder, HEAL);
 }
 
-declareTable(['nft', 'ocf-agents'], 'the advice for automatic tickets', serviceLab(), {
+declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
   'a ticket is frozen': (ring) => ({
     problem: 'ticket-frozen',
     runs: 'geo booth ticket unfreeze',
@@ -134,7 +141,7 @@ declareTable(['nft', 'ocf-agents'], 'the advice for automatic tickets', serviceL
     says: /has failed to stop the service; only if nothing runs there/,
     at: ring.standby,
     left: [ring.standby, arbitrator],
-    provoke: () => grantDuringFailingStop(ring),
+    provoke: () => failOverWithFailedStop(ring),
     first: [/only if nothing runs there/, () => ring.hosts.cutPower(ring.holder)],
     endsAt: ring.standby,
     changesRing: true,
