@@ -142,7 +142,7 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
       whileStopped(
         ring,
         ring.standby,
-        `$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/initdb -N -D ${DATA}.new; rm -r ${DATA}; touch ${DATA}.geobooth/rewinding; mv ${DATA}.new ${DATA}`,
+        `$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/initdb -N -D ${DATA}.new; cp ${DATA}/postgresql.auto.conf ${DATA}.new; rm -r ${DATA}; touch ${DATA}.geobooth/rewinding; mv ${DATA}.new ${DATA}`,
       ),
     endsAt: ring.holder,
   }),

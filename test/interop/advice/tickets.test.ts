@@ -152,10 +152,14 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
     says: /manual/,
     provoke: async () => {
       await Promise.all([holder, arbitrator].map(hosts.cutPower));
-      await say(
-        standby,
-        'geo booth stop && geo booth ticket update db mode=manual && geo booth start && geo grant db --force',
+      await say(standby, 'geo booth stop && geo booth ticket update db mode=manual');
+      // The daemon refuses the new mode while the lease of the holder may last.
+      await waitUntil(
+        'the daemon',
+        () => say(standby, 'geo booth start').then(() => true),
+        PATIENCE,
       );
+      await say(standby, 'geo grant db --force');
       await Promise.all([holder, arbitrator].map(hosts.restorePower));
     },
     endsAt: standby,
