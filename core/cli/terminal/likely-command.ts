@@ -10,10 +10,12 @@ export function likelyCommands(
 ): readonly string[] {
   const names = commands.flatMap(({ name }) => name.split('|'));
   const meant = corrected(names, words, known);
-  if (meant !== null) return [meant];
+  const usual = (name: string): string =>
+    commands.map((one) => one.name.split('|')).find((all) => all.includes(name))?.[0] ?? name;
+  if (meant !== null) return [usual(meant)];
   const [first = '', ...rest] = words;
   const inner = names.flatMap((name) => name.split(' ').slice(1));
-  return withWords(names, [nearest(first, inner) ?? first, ...rest]);
+  return withWords(names, [nearest(first, inner) ?? first, ...rest]).map(usual);
 }
 
 /** The line up to the last word that is like a known one: `boot tiket grnat web` → `booth ticket grant`. */
@@ -37,7 +39,7 @@ function corrected(
 
 const SUGGESTIONS_MAX = 3;
 
-/** Commands whose first words were left out: `ticket grant web` → `booth ticket grant`. */
+/** Commands whose first words were left out: `explain web` → `booth ticket explain`. */
 function withWords(names: readonly string[], words: readonly string[]): readonly string[] {
   for (let count = words.length; count > 0; count -= 1) {
     const end = ` ${words.slice(0, count).join(' ')}`;

@@ -25,7 +25,7 @@ test.each([
   {
     name: 'a volume is removed under its service',
     file: 'core/apply/site/change-site.ts',
-    from: 'stopped.has(name) && STORAGE.test(agent)',
+    from: 'stopped.has(name) && STORAGE_AGENT.test(agent)',
     to: 'false',
     trial: { edits: ['remove:data'] },
     violation: 'loses its volume',

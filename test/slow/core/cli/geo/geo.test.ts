@@ -52,7 +52,7 @@ describe('geo', () => {
       out: expect.stringMatching(/^geo \S+ \(geobooth\)\n$/),
     });
     expect((await geo('--help')).out).toMatch(/Exit codes:\n {2}0 [^]*\n {2}1 /);
-    expect((await geo('--help')).out).toMatch(/geo booth setup[^]*\n {2}move [^]*\n {2}history /);
+    expect((await geo('--help')).out).toMatch(/geo apply[^]*\n {2}move [^]*\n {2}history /);
     expect((await geo('move', '--help')).out).toMatch(/Exit codes:[^]*\n {2}3 /);
   });
 
@@ -61,7 +61,7 @@ describe('geo', () => {
     [['both'], /^Error: unknown command 'both': did you mean "geo booth"\? \[usage\]\n$/],
     [['booth', 'ticket', 'grnat', 'web'], /'grnat': did you mean "geo grant"\?/],
     [['boot', 'tiket', 'grnat', 'web'], /'boot': did you mean "geo grant"\?/],
-    [['ticket', 'grant', 'web'], /'ticket': did you mean "geo grant"\?/],
+    [['explain', 'web'], /'explain': did you mean "geo booth ticket explain"/],
     [['tiket', 'grant', 'web'], /'tiket': did you mean "geo grant"\?/],
     [['cleanup', 'web'], /did you mean "geo booth ticket cleanup" or "geo resource cleanup"/],
     [['xyzzy'], /^Error: unknown command 'xyzzy': "geo help" lists the commands \[usage\]\n$/],
