@@ -59,11 +59,12 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const lock = await lockDaemon(settings);
   if (!lock.ok) return lock;
   closeLater('lock file', lock.value.release);
-  report(await createKeyOfNewSite(settings));
+  const keyProblems = await createKeyOfNewSite(settings);
   const memory = await openMemory(settings.stateDir, settings.self.role, tally.onFlush);
   if (!memory.ok) return memory;
   closeLater('journal', memory.value.close);
-  report(memory.value.findings);
+  // Only now, because a state directory that cannot be used is their cause, and has its own error.
+  report([...keyProblems, ...memory.value.findings]);
   closeLater('history', events.openHistory());
   const requests = earlyRequests((failure) => logWarning(log, failure));
   const clock = bootClock();

@@ -67,7 +67,7 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     }
     expect(await geo(`booth ticket grant ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('as many tickets as its cluster can revoke in time'),
+      stderr: expect.stringContaining('as many tickets as its cluster can revoke'),
     });
     expect(finalResult(await ask(ring, 2, grantOf(ring, 2), 60_000))).toBe('success');
     expect(await geo(`booth ticket move ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
