@@ -17,7 +17,7 @@ import type { HistoryRecord } from './record.ts';
 export function changeEntry(ticket: string, change: HolderChange, outage?: RecordedOutage): Entry {
   const { kind, asker, records } = change;
   const hasFailed = recordIn(change, 'move')?.outcome === 'failed';
-  const isFault = isFailover(asker) || kind === 'end' || hasFailed;
+  const isFault = isFailover(asker) || kind === 'end' || hasFailed || isSecondGrant(change);
   const text = `${ticket}: ${actionText(change)}`;
   const note = noteOf(change);
   if (outage === undefined) {
@@ -103,8 +103,14 @@ function noteOf(change: HolderChange): string {
   }
   const grant = recordIn(change, 'grant');
   const isRoutine = /acknowledged its lease|reports it|^an operator granted this/;
-  return grant?.isForced === true && !isRoutine.test(grant.why) ? resultOf(grant) : '';
+  if (grant === undefined) return '';
+  const isUnusual = isSecondGrant(change) || (grant.isForced && !isRoutine.test(grant.why));
+  return isUnusual ? resultOf(grant) : '';
 }
+
+/** Another site still holds this manual ticket. */
+const isSecondGrant = (change: HolderChange): boolean =>
+  /^this manual ticket is (?:also granted|held twice)/.test(recordIn(change, 'grant')?.why ?? '');
 
 /** How a move or a drill has ended. */
 export const resultOf = ({ why }: HistoryRecord): string =>

@@ -261,6 +261,11 @@ test.each<[string, Row[], string[]]>([
     ['10 db: granted to A by root, forced: an operator granted it without a quorum'],
   ],
   [
+    'a manual ticket that a returning holder finds granted to another site',
+    [[10, 'grant', 'B', ROOT, { why: 'this manual ticket is also granted to B; revoke it' }]],
+    ['10! db: granted to B by root: this manual ticket is also granted to B; revoke it'],
+  ],
+  [
     'a forced grant of which this member has learned late',
     [[10, 'grant', 'A', ROOT, { isForced: true, why: `it has no quorum; ${LATE}` }]],
     [`10 db: granted to A by root, forced: it has no quorum; ${LATE}`],
