@@ -100,6 +100,12 @@ describeWith(needs, 'a ring that Prometheus watches', () => {
     for (const [index, line] of invitations.split('\n').entries())
       await done(others[index] ?? first, line);
     await done(first, 'geo grant db');
+    // A member that has just joined cannot vote yet, and Prometheus would record that as a pending alert.
+    await waitUntil(
+      'the ticket to be protected',
+      async () => (await done(first, 'geo status')).includes(`; next: ${others[0] ?? ''}`),
+      patience,
+    );
   }, STORY_MS);
   afterAll(() => hosts.dispose(), STORY_MS);
 
