@@ -17,6 +17,8 @@ export interface AskedChange {
   readonly ticket: string;
   readonly isWaiting: boolean;
   readonly isWaitingForCommit: boolean;
+  /** The grant is a step of a move. */
+  readonly isHandedOver?: boolean | undefined;
 }
 
 /** How a change ended, as `--output-format json` shows it. */
@@ -155,9 +157,11 @@ function reactToRedirect(asked: AskedChange, leader: MemberId | null): ChangeRea
     : { kind: 'redirect', to: leader };
 }
 
-function heldText({ ticket }: AskedChange, { holder, site }: HeardAnswer): string {
+function heldText({ ticket, isHandedOver }: AskedChange, { holder, site }: HeardAnswer): string {
   const where = holder === undefined ? ' ("booth list" shows the site)' : ` to ${holder}`;
   const isThere = holder !== undefined && holder === site;
+  if (isHandedOver === true && !isThere)
+    return `${site ?? 'the target'} says that ticket "${ticket}" is still granted${where}; if it has missed the revoke, check that UDP packets reach it: geo status`;
   const next = isThere ? '' : `; to move it: geo move ${ticket} ${site ?? 'SITE'}`;
   return `ticket "${ticket}" is already granted${where}${next}`;
 }

@@ -15,7 +15,7 @@ import type {
 import { moveProcedure } from '../../ring/move/move-procedure.ts';
 import { moveReadiness } from '../../ring/move/plan.ts';
 import { preparingKeepers } from '../../ring/move/preparation.ts';
-import { canVote } from '../../ring/move/voters.ts';
+import { needsOtherVoters } from '../../ring/move/voters.ts';
 import { isReady } from '../../ring/readiness/site-readiness.ts';
 import { quorumOf } from '../../ring/ticket/quorum.ts';
 import { driveProcedure, type RunningProcedure } from './drive-procedure.ts';
@@ -117,7 +117,7 @@ export async function observeMove(
   const isContested = (state?.claims.length ?? 0) > 1;
   const quorum = config?.mode === 'manual' ? 0 : quorumOf(members);
   const needsOthers =
-    stage.kind === 'check' && (isContested || [from, to].filter(canVote).length < quorum);
+    stage.kind === 'check' && (isContested || needsOtherVoters(order, { from, to, quorum }));
   const others = await Promise.all(
     (needsOthers ? members : [])
       .map(({ address }) => address.text)

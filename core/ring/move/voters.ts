@@ -16,17 +16,31 @@ export function missingVotes(
   // A site that does not answer is an obstacle, not a reason to wait.
   if (to.kind === 'silent' || from.kind === 'silent') return [];
   const members = [{ address: order.from, seen: from }, ...others];
-  const absent = members.filter((one) => !canVote(one.seen));
+  // Each end of a path probes it by itself, so one may know of a block seconds before the other.
+  const isBlocked = ({ address, seen }: Seen['others'][number]): boolean =>
+    seen.udpBlockedTo?.includes(order.to) === true || to.udpBlockedTo?.includes(address) === true;
+  const absent = members.filter((one) => !canVote(one.seen) || isBlocked(one));
   const voters = 1 + members.length - absent.length;
   if (voters >= quorum) return [];
-  const reasons = absent.map((one) => `${one.address}: ${absenceOf(one.seen)}`).join('; ');
+  const noUdp = `UDP packets do not pass between it and ${order.to}`;
+  const reasons = absent
+    .map(({ address, seen }) => `${address}: ${canVote(seen) ? noUdp : absenceOf(seen)}`)
+    .join('; ');
   return [
     `only ${String(voters)} members can vote for ${order.to}, ${String(quorum)} are needed (${reasons})`,
   ];
 }
 
+/** Whether the votes of the two sites are too few, so that the other members have to be observed. */
+export const needsOtherVoters = (
+  order: Pick<MoveOrder, 'from' | 'to'>,
+  seen: Omit<Seen, 'others'>,
+): boolean =>
+  [seen.from, seen.to].filter(canVote).length < seen.quorum ||
+  missingVotes(order, { ...seen, others: [] }).length > 0;
+
 /** A booth daemon that answers also votes. */
-export const canVote = (seen: SiteObservation): boolean =>
+const canVote = (seen: SiteObservation): boolean =>
   seen.kind !== 'silent' && reasonsNotToVote(seen).length === 0;
 
 const absenceOf = (seen: SiteObservation): string =>

@@ -83,10 +83,14 @@ export function udpBlockText({ member: { address, member }, others, direction }:
   return `UDP packets ${what} (port ${String(member.port)})`;
 }
 
+/** The members whose UDP path a member has found blocked. */
+export const udpBlockedIn = ({ heard }: MemberReport): readonly string[] =>
+  heard.filter(({ udp }) => isBlocked(udp)).map(({ address }) => address);
+
 /** The members whose votes a site lacks for a quorum because UDP is blocked; empty: it could get a quorum. */
-export function votersBlockedIn({ heard }: MemberReport): readonly string[] {
-  const blocked = heard.filter(({ udp }) => isBlocked(udp)).map(({ address }) => address);
-  return 2 * blocked.length >= heard.length + 1 ? blocked : [];
+export function votersBlockedIn(report: MemberReport): readonly string[] {
+  const blocked = udpBlockedIn(report);
+  return 2 * blocked.length >= report.heard.length + 1 ? blocked : [];
 }
 
 /** The same while the probes are undecided: those members answer over TCP, but no datagram of theirs has arrived since the start. */

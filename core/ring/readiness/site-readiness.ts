@@ -11,13 +11,18 @@ import {
 } from '../report/member-report.ts';
 import { waitCause } from '../report/wait-cause.ts';
 import { behindText } from './copies.ts';
-import { votersBlockedIn, votersUnheardIn } from './paths.ts';
+import { udpBlockedIn, votersBlockedIn, votersUnheardIn } from './paths.ts';
 import { ruleOf } from './obstacles.ts';
 import { APPLY_AGAIN, latestSkipped, OUTDATED } from './outdated-sites.ts';
 import { isOnlyPartOf, untiedHere } from './tied-resources.ts';
 
 /** What is known about a ticket at one member. */
-export type SiteObservation =
+export type SiteObservation = TicketAtMember & {
+  /** The members whose UDP path it has found blocked; absent: none. */
+  readonly udpBlockedTo?: readonly string[];
+};
+
+type TicketAtMember =
   /** `isAnnounced`: the site announces every change of this report. */
   | { readonly kind: 'report'; readonly ticket: SiteTicketReport; readonly isAnnounced?: boolean }
   /** The member should answer, but does not. */
@@ -163,6 +168,12 @@ export function observationIn(
   name: string,
   epochMs = Infinity,
 ): SiteObservation {
+  const udpBlockedTo = udpBlockedIn(report);
+  const seen = ticketAtMember(report, name, epochMs);
+  return udpBlockedTo.length === 0 ? seen : { ...seen, udpBlockedTo };
+}
+
+function ticketAtMember(report: MemberReport, name: string, epochMs: number): TicketAtMember {
   const ticket = ticketIn(report, name);
   if (ticket !== undefined)
     return {

@@ -40,6 +40,16 @@ describe('a client that waits for the outcome of a grant', () => {
     });
   });
 
+  test.each([
+    [false, /geo move web b$/],
+    [true, /missed the revoke.*geo status$/],
+  ])('a grant of a held ticket, as a step of a move: %s, suggests %s', (isHandedOver, text) => {
+    const held = { result: 'overgrant', leader: null, holder: 'a', site: 'b' } as const;
+    expect(reactToAnswer({ ...asked, isHandedOver }, held, { interimAnswers: 0 })).toMatchObject({
+      comment: expect.stringMatching(text) as unknown,
+    });
+  });
+
   test('who waits for the cluster is told how long at most, unless booth answers', () => {
     const waiting = { ...asked, isWaiting: true, isWaitingForCommit: true };
     const pending = { result: 'pending', leader: null, leftMs: 47_200 } as const;

@@ -54,6 +54,19 @@ describe('a move to a site that cannot get the ticket yet', () => {
     expect(ring.asked).toEqual([]);
   });
 
+  test('waits if a voter has found UDP blocked before the target has', () => {
+    const ring = new PlayedRing();
+    const voter = (...udpBlockedTo: string[]) =>
+      ({ address: 'C', seen: { kind: 'mute', reason: 'it only votes', udpBlockedTo } }) as const;
+    ring.quorum = 3;
+    ring.others = [voter('B')];
+    stepFor(ring, 5000);
+    expect(ring.asked).toEqual([]);
+    expect(ring.state.steps.at(-1)?.message).toContain('C: UDP packets do not pass');
+    ring.others = [voter('D')];
+    expectEnd(ring, 'succeeded', 'to');
+  });
+
   test('waits for the third vote in a ring of five', () => {
     const ring = new PlayedRing();
     const down = { address: 'D', seen: { kind: 'silent', reason: 'no connection' } } as const;
