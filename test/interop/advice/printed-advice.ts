@@ -31,7 +31,8 @@ export function stepsIn(entry: string): PrintedStep[] {
     text = STEP.test(parts.at(-1) ?? '') ? '' : (parts.pop() ?? '');
     clauses.push(...parts);
   }
-  return clauses.flatMap((clause) => {
+  const quoted = [...entry.matchAll(/"(ping [^"\n]*)"/g)].map(([, command = '']) => command);
+  return [...clauses, ...quoted].flatMap((clause) => {
     const [, lead = '', command] = STEP.exec(clause) ?? [];
     const named =
       /\bon (any member|this host|\S+)$|\b(?:run|undo it) (there)$|\b(?:at|on) ((?:a|the) (?:member|host|copy|holder|primary))\b/.exec(
