@@ -26,7 +26,10 @@ export const refusedWhileHeld: CheckerKind = {
     const forget = (host: string): void => {
       for (const key of [...acked.keys()]) if (key.startsWith(`${host} `)) acked.delete(key);
     };
+    // A daemon that was paused sends its ack long after the message has arrived, perhaps after the ticket was given up.
+    const outdated = new Map<string, { readonly atMs: number; readonly below: number }>();
     const outdate = ({ host, ticket }: { host: string; ticket: string }, below: number): void => {
+      outdated.set(`${host} ${ticket}`, { atMs: nowMs(), below });
       for (const [key, { to, term }] of acked)
         if (key.endsWith(` ${ticket}`) && byId.get(to)?.name === host && term < below)
           acked.delete(key);
@@ -48,6 +51,8 @@ export const refusedWhileHeld: CheckerKind = {
           if (!automatic.has(ticket)) return;
           const spanMs = arrivals.promisedMs(seen.host, seen.message, valuesOf(seen.host, ticket));
           const atMs = arrivals.ofAcked(seen.host, seen.message);
+          const ended = outdated.get(`${byId.get(leader)?.name ?? ''} ${ticket}`);
+          if (ended !== undefined && atMs < ended.atMs && term < ended.below) return;
           acked.set(`${seen.host} ${ticket}`, { to: leader, term, atMs, spanMs });
         } else if (seen.kind === 'forgot') forget(seen.host);
         // An ack no longer counts once its holder has given the ticket up, or holds it in a later term.
