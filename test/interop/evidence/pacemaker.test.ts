@@ -33,7 +33,7 @@ testWith(
           `resource create page ocf:pacemaker:Dummy state=/run/web/state --ticket ${TICKET}`,
         );
       }
-      await eventually(one, 'status').toContain('ticket grant');
+      await eventually(one, 'status').toContain('geo grant');
       await geo(one, `booth ticket grant ${TICKET} -w`);
       await eventually(arbitrator, 'status').toMatch(/^T up at .*\(ready\)/);
       const doctor = await geo(two, 'doctor');
