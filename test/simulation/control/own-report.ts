@@ -8,6 +8,7 @@ import { printConfig } from '../../../core/ring/config/print.ts';
 import type { Member } from '../../../core/ring/member/model.ts';
 import type { MemberReport } from '../../../core/ring/report/member-report.ts';
 import { memberReport, type Surroundings } from '../../../core/ring/report/own-report.ts';
+import { isUp } from '../../../core/ring/report/resource-report.ts';
 import { snapshotOf } from '../../../site/embedded/snapshot.ts';
 import { clusterReports } from '../../../site/io/cluster-report.ts';
 import { worst } from '../../../site/simulation/engine/ailments.ts';
@@ -24,9 +25,26 @@ export function reportMaker(
   const report = clusterReport(ring, host);
   return async () => {
     const tickets = await report([...member.tickets.keys()]);
-    return simulatedReport(ring, host, member, { tickets, moves: moves() });
+    const isPromoted = promotedRoles.get(host)?.() ?? true;
+    return simulatedReport(ring, host, member, {
+      tickets: isPromoted ? tickets : unpromoted(tickets),
+      moves: moves(),
+    });
   };
 }
+
+/** For a host whose plain resource stands for the promoted role of a model: whether a monitor would find that role now. */
+export const promotedRoles = new WeakMap<Host, () => boolean>();
+
+const unpromoted = (tickets: Surroundings['tickets']): Surroundings['tickets'] =>
+  new Map(
+    [...tickets].map(([name, report]) => {
+      const resources = report.resources.map((one) =>
+        isUp(one) ? { ...one, state: 'started' as const, isUnpromoted: true } : one,
+      );
+      return [name, { ...report, resources }];
+    }),
+  );
 
 export function momentAt(ring: Ring, host: Host) {
   const nowMs = ring.time.nowMs();

@@ -5,6 +5,7 @@ import type { Observation } from '../../../site/simulation/observation.ts';
 import type { PlanItem } from '../../../site/simulation/plan.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
 import type { CheckerKind, CheckScene } from '../checkers/checker.ts';
+import { promotedRoles } from '../control/own-report.ts';
 import { createAgent, followResource, takeSnapshot, type SiteAgent } from './agent.ts';
 import { checkRecovery } from './check-recovery.ts';
 import { checkStatus } from './check-status.ts';
@@ -39,6 +40,8 @@ export const keptDatabase = (
       if (embedded !== null && service.lossPolicy === 'demote') service.model = agent;
       return service.model === undefined;
     });
+    for (const one of plain)
+      promotedRoles.set(hostOf(ring, one.site.name), () => one.phase === 'primary');
     onCreate?.(world, all);
     // A script that acts on the database itself also decides what it expects.
     const recovery = onCreate === undefined ? checkRecovery(world, scene, all) : null;
