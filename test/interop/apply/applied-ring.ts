@@ -52,12 +52,12 @@ export function operate<Name extends string>(hosts: Hosts<Name>, names: readonly
     until,
     apply: (host: Name, options = '', exit = 0) => geo(host, `apply ${FILE} ${options}`, exit),
     diff: (host: Name, exit: number) => geo(host, `diff ${FILE}`, exit),
-    /** The first run on the first host, and the joins of the others. */
+    /** The first run on the first host, and the joins of the others, in the spelling that earlier releases know too. */
     begin: async (text: string, [first, ...others]: readonly Name[]) => {
       save(text);
       const { invitations } = await geo(first, `apply ${FILE}`, 4);
       for (const [index, host] of others.entries())
-        await say(host, 'geo join', invitations[index].invitation);
+        await say(host, 'geo booth join', invitations[index].invitation);
     },
     untilProtected: (host: Name, site: string) =>
       until(host, `geo status --check | grep '^OK.* up at ${site}'`),

@@ -131,9 +131,9 @@ export async function setUpRing(
   for (const host of others) {
     const invitation = await hosts.say(
       sites[0],
-      `geo invite ${host === sites[1] ? secondSite : addresses[host]} 2>/dev/null`,
+      `geo booth invite ${host === sites[1] ? secondSite : addresses[host]} 2>/dev/null`,
     );
-    await hosts.say(host, 'geo join', invitation.split(' ').at(-1));
+    await hosts.say(host, 'geo booth join', invitation.split(' ').at(-1));
   }
 }
 
@@ -149,8 +149,8 @@ export async function setUpRingOfSites(
     `geo booth setup sites ${members.map((site) => addresses[site]).join(' ')} tickets db ${options}`,
   );
   for (const site of others) {
-    const invitation = await hosts.say(first, `geo invite ${addresses[site]} 2>/dev/null`);
-    await hosts.say(site, 'geo join', invitation.split(' ').at(-1));
+    const invitation = await hosts.say(first, `geo booth invite ${addresses[site]} 2>/dev/null`);
+    await hosts.say(site, 'geo booth join', invitation.split(' ').at(-1));
   }
 }
 
