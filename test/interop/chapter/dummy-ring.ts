@@ -10,6 +10,9 @@ export async function succeed(hosts: ChapterHosts, host: HostName, line: string,
   return stdout;
 }
 
+export const TIE_DUMMY =
+  'geo resource create svc ocf:geobooth:dummy --disabled && geo constraint ticket add db svc && geo resource enable svc';
+
 export async function setUpDummyRing(hosts: ChapterHosts, options = '') {
   const [one, two, arbitrator] = ['cluster1-node1', 'cluster2-node1', 'arbitrator-node'] as const;
   for (const host of hostNames)
@@ -24,10 +27,7 @@ export async function setUpDummyRing(hosts: ChapterHosts, options = '') {
     const invitation = await succeed(hosts, one, `geo invite ${host}`);
     await succeed(hosts, host, 'geo join', invitation.trim().split(' ').at(-1));
   }
-  for (const host of [one, two]) {
-    await succeed(hosts, host, 'geo resource create svc ocf:geobooth:dummy --disabled');
-    await succeed(hosts, host, 'geo constraint ticket add db svc && geo resource enable svc');
-  }
+  for (const host of [one, two]) await succeed(hosts, host, TIE_DUMMY);
   await succeed(hosts, one, 'geo grant db -w');
   await untilSaid(hosts, two, 'geo status', /^db up at cluster1-node1/);
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { TIE_DUMMY } from './dummy-ring.ts';
 import { chapterAddresses, hostNames, makeHosts, type Hosts } from './hosts.ts';
 import {
   alertmanagerYml,
@@ -99,13 +100,10 @@ describeWith(needs, 'a ring that Prometheus watches', () => {
     const invitations = (await done(first, `geo invite ${others.join(' ')}`)).trim();
     for (const [index, line] of invitations.split('\n').entries())
       await done(others[index] ?? first, line);
+    // A ticket without resources is unprotected, which raises an alert.
+    for (const site of hostNames.slice(0, 2)) await done(site, TIE_DUMMY);
     await done(first, 'geo grant db');
-    // A member that has just joined cannot vote yet, and Prometheus would record that as a pending alert.
-    await waitUntil(
-      'the ticket to be protected',
-      async () => (await done(first, 'geo status')).includes(`; next: ${others[0] ?? ''}`),
-      patience,
-    );
+    await waitUntil('the ticket to be protected', () => done(first, 'geo status --check'), patience);
   }, STORY_MS);
   afterAll(() => hosts.dispose(), STORY_MS);
 
