@@ -7,6 +7,9 @@ export function createForgetfulMajority({ tickets, hosts }: Plan) {
   return {
     observe: (seen: Observation): void => {
       if (seen.kind === 'forgot') for (const members of forgetful.values()) members.add(seen.host);
+      // reload.md: a ticket that is removed and added again may need a grant.
+      if (seen.kind === 'fault' && seen.item.kind === 'reload' && seen.item.values === null)
+        forgetful.get(seen.item.ticket)?.add(seen.item.host);
       if (
         seen.kind === 'sent' &&
         (seen.message.command === 'heartbeat' || seen.message.command === 'ack')
