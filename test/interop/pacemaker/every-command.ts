@@ -79,7 +79,8 @@ const ofRing =
 
 /** All that change nothing. */
 export const otherLines = geoTable.commands
-  .filter((command) => !ofRing.test(command.name) && !changesCib(command))
+  .filter((command) => !command.name.split('|').some((name) => ofRing.test(name)))
+  .filter((command) => !changesCib(command))
   .map(({ name }) => name.split('|')[0] ?? '')
   .map((words) => ({
     line: `${words}${behind[words] ?? ''}`,
