@@ -71,7 +71,7 @@ describeWith(needs, 'routine repairs', () => {
     await hosts.sql(
       one,
       `create tablespace space location '${SPACE}';\n${TABLES}
-      create table large tablespace space as select repeat('x', 1900) from generate_series(1, 18000);`,
+      create table large with (autovacuum_enabled = off) tablespace space as select repeat('x', 1900) from generate_series(1, 18000);`,
     );
     await setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3');
     const keepLittle = 'geo resource update postgres-db keep_wal=64MB --wait';
@@ -219,5 +219,16 @@ describeWith(needs, 'routine repairs', () => {
     await inSync(one);
     expect([await copiesAt(two), await ownFiles(two)]).toEqual([3, expectedFiles(two)]);
     expect(await lostCommits(hosts, two)).toEqual([]);
+  });
+
+  test('a standby that has written to an empty mount point needs a new copy', STORY, async () => {
+    await hosts.say(two, `mount -t tmpfs tmpfs ${SPACE}`);
+    await hosts.sql(one, 'create table small tablespace space as select 1');
+    await waitUntil('the write to arrive', () => hosts.sql(two, 'select from small'), PATIENCE);
+    await hosts.say(two, `chown postgres: ${SPACE}`);
+    expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain('(ready');
+    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await inSync(one);
+    expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');
   });
 });

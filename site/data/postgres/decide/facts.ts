@@ -39,7 +39,7 @@ export interface KeeperFacts {
 export interface VolumeFault {
   readonly path: string;
   readonly holds: 'tablespace' | 'temporary' | 'log';
-  readonly kind: 'full' | 'unwritable' | 'missing' | 'stalled';
+  readonly kind: 'full' | 'unwritable' | 'missing' | 'replaced' | 'stalled';
   /** For how long no test write has succeeded. */
   readonly forMs: number;
 }

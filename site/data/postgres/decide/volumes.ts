@@ -1,5 +1,6 @@
 /** Decides what a volume that is full, unwritable, missing or stalled means for the primary and for a standby. */
 import type { KeeperFacts, VolumeFault } from './facts.ts';
+import { newCopyCommand } from './repair.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 
 /** A saturated volume is slow, but finishes a write within this time. */
@@ -14,6 +15,7 @@ const IS = {
   full: 'is full',
   unwritable: 'is read-only or broken',
   missing: 'is missing',
+  replaced: 'was replaced while the server ran',
   stalled: 'takes no writes',
 } as const;
 
@@ -43,7 +45,9 @@ function blockingFault(facts: KeeperFacts): string | null {
   if (committed > 0 && (committed >= aborted || isShared)) return null;
   if (isDiskFull && (aborted > 0 || !isShared)) return 'its disk is full';
   // A full tablespace may hold only old data. Writes to a missing or stalled one leave no aborted transaction.
-  const fault = volumeFaults.find((one) => canBlock(one) && (one.kind !== 'full' || aborted > 0));
+  const fault = volumeFaults.find(
+    (one) => canBlock(one) && (aborted > 0 || (one.kind !== 'full' && one.kind !== 'replaced')),
+  );
   return fault === undefined ? null : textOf(fault);
 }
 
@@ -73,7 +77,10 @@ export function findVolumeFaultsOfStandby(round: KeeperRound): void {
     ...faults.filter(canBlock).map(textOf),
   ];
   const others = faults.filter((one) => !canBlock(one)).map(textOf);
+  const repair = faults.some(({ kind }) => kind === 'replaced')
+    ? { next: newCopyCommand(round) }
+    : {};
   if (blocking.length > 0)
-    obstacles.push({ code: 'database-stalled', message: blocking.join('; ') });
+    obstacles.push({ code: 'database-stalled', message: blocking.join('; '), ...repair });
   if (others.length > 0) warnings.push({ code: 'volume-failing', message: others.join('; ') });
 }

@@ -25,6 +25,8 @@ interface Folder {
   readonly holds: VolumeFault['holds'] | 'data';
   /** Folders on the same volume share a test; null: unknown. */
   device: number | null;
+  /** The devices on which the folder has been while the server runs. */
+  readonly seenOn: Set<number>;
   dueMs: number;
   /** When the running test began, and the first of those that have failed since. */
   testedSinceMs: number;
@@ -50,6 +52,8 @@ function examine(server: Server, folder: Folder, error: string): void {
       listAsOwner(server.owner, path).some((name) => isTablespaceEntry(name, majorVersion(server)));
     if (!isThere) return 'missing';
     folder.device = statSync(path).dev;
+    // A standby creates that folder again when it replays a write, without the data that was in it.
+    if (folder.seenOn.add(folder.device).size > 1 && holds === 'tablespace') return 'replaced';
     // Another mount of the same volume may be read-only.
     accessSync(path, constants.W_OK);
     if (/No space left|quota exceeded/.test(error) || isFull(path)) return 'full';
@@ -129,9 +133,16 @@ export function diskProbe(
       folders = [...probedFolders(resource)]
         .toReversed()
         .map(
-          ([path, holds]) => folders.find((one) => one.path === path) ?? { path, holds, ...fresh },
+          ([path, holds]) =>
+            folders.find((one) => one.path === path) ?? {
+              path,
+              holds,
+              seenOn: new Set(),
+              ...fresh,
+            },
         );
     }
+    if (!isRunning) for (const { seenOn } of folders) seenOn.clear();
     startDueTests(
       resource,
       folders.filter(({ fault }) => isRunning || fault !== null),

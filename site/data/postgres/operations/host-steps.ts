@@ -93,7 +93,10 @@ export async function faultOfOwnData({ context, ticket, self }: Database): Promi
   return (
     (ring.ok ? ring.value.findings : []).find(
       (one) =>
-        one.ticket === ticket && one.member === self && /^(?:copy-unusable|data-)/.test(one.state),
+        one.ticket === ticket &&
+        one.member === self &&
+        (/^(?:copy-unusable|data-)/.test(one.state) ||
+          one.next?.includes('--replace-data') === true),
     )?.message ?? null
   );
 }

@@ -94,7 +94,8 @@ async function standbyWork(database: LocalDatabase, options: StandbyOptions): Pr
     isSetUp &&
     postmasterOf(server) !== null &&
     !existsSync(rewindMark(server)) &&
-    (await waitFor(isCurrent, RECONNECT_MS, 250));
+    (await waitFor(isCurrent, RECONNECT_MS, 250)) &&
+    !(options.replacesData && (await faultOfOwnData(database)) !== null);
   const fetchAgain = async (): Promise<Keyring> => keyringIn(await fetchOffer(database, holder));
   const primary = { ...database, at: holder, secrets: { keyring: keyringIn(offer), fetchAgain } };
   const wanted = { offer, pgdata: server.pgdata, starter: record?.starter ?? starterOf(server) };

@@ -34,6 +34,7 @@ test.each<[string, KeeperScene]>([
 
 test.each<[string, KeeperScene]>([
   ['clients commit beside a full tablespace', faulty('tablespace', 'full', COMMITS)],
+  ['the volume of an idle tablespace was mounted again', faulty('tablespace', 'replaced')],
   ['nobody writes to a full tablespace', faulty('tablespace', 'full')],
   ['clients commit beside a stalled tablespace', faulty('tablespace', 'stalled', COMMITS)],
   ['clients commit on a full disk', { facts: { isDiskFull: true, writes: COMMITS } }],
@@ -55,6 +56,7 @@ test.each<[string, KeeperScene]>([
 test.each<[VolumeFault['holds'], VolumeFault['kind'], boolean]>([
   ['tablespace', 'full', false],
   ['tablespace', 'missing', false],
+  ['tablespace', 'replaced', false],
   ['tablespace', 'unwritable', false],
   ['log', 'stalled', false],
   ['log', 'full', true],
