@@ -7,6 +7,7 @@ import { usualFlushMs } from '../member/flush-times.ts';
 import { lateAcksText } from '../member/late-acks.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth, type Peer } from '../member/peer.ts';
+import { UNSURE_LIST } from '../member/member-list.ts';
 import { contextOf, isOutsider } from '../member/run-ticket.ts';
 import { twinsText } from '../member/duplicate-member.ts';
 import { shownHolder } from '../ticket/holders.ts';
@@ -131,9 +132,10 @@ function heardBy(member: Member, moment: Moment): MemberReport['heard'] {
 /**
  * Whether the peer would be refused a vote because of a change of members. That is certain for a removed member, and
  * for everybody while a change is being undone. A peer that has sent nothing yet may know only one of the two lists.
+ * A daemon shows no list in its first datagrams, which may stay its last ones until it asks for votes.
  */
 const getsNoVote = (member: Member, peer: Peer): boolean =>
-  isOutsider(member, peer) ||
+  (isOutsider(member, peer) && peer.senderInfo?.list !== UNSURE_LIST) ||
   member.counted.isOnWayBack ||
   (member.lists.isChanging && peer.lastReceivedEpochMs === 0) ||
   !member.lists.present.some(({ id }) => id === peer.member.id);
