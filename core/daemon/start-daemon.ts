@@ -63,7 +63,6 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const memory = await openMemory(settings.stateDir, settings.self.role, tally.onFlush);
   if (!memory.ok) return memory;
   closeLater('journal', memory.value.close);
-  // Only now, because a state directory that cannot be used is their cause, and has its own error.
   report([...keyProblems, ...memory.value.findings]);
   closeLater('history', events.openHistory());
   const requests = earlyRequests((failure) => logWarning(log, failure));
