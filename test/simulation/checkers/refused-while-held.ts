@@ -34,6 +34,11 @@ export const refusedWhileHeld: CheckerKind = {
         if (key.endsWith(` ${ticket}`) && byId.get(to)?.name === host && term < below)
           acked.delete(key);
     };
+    const note = (host: string, ticket: string, ack: Acked): void => {
+      const ended = outdated.get(`${byId.get(ack.to)?.name ?? ''} ${ticket}`);
+      if (ended === undefined || ack.atMs >= ended.atMs || ack.term >= ended.below)
+        acked.set(`${host} ${ticket}`, ack);
+    };
     const judge = (host: string, ticket: string, askedAtMs: number): void => {
       const before = acked.get(`${host} ${ticket}`);
       if (before === undefined || before.atMs > askedAtMs) return;
@@ -51,9 +56,7 @@ export const refusedWhileHeld: CheckerKind = {
           if (!automatic.has(ticket)) return;
           const spanMs = arrivals.promisedMs(seen.host, seen.message, valuesOf(seen.host, ticket));
           const atMs = arrivals.ofAcked(seen.host, seen.message);
-          const ended = outdated.get(`${byId.get(leader)?.name ?? ''} ${ticket}`);
-          if (ended !== undefined && atMs < ended.atMs && term < ended.below) return;
-          acked.set(`${seen.host} ${ticket}`, { to: leader, term, atMs, spanMs });
+          note(seen.host, ticket, { to: leader, term, atMs, spanMs });
         } else if (seen.kind === 'forgot') forget(seen.host);
         // An ack no longer counts once its holder has given the ticket up, or holds it in a later term.
         else if (seen.kind === 'resource' && seen.state !== 'running') outdate(seen, Infinity);
