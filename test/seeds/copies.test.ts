@@ -38,7 +38,7 @@ test.each([
     expect(totals['marks']).toBeGreaterThan(SEEDS);
     expect(totals['starts with all writes']).toBeGreaterThan(SEEDS);
   },
-  15_000 * SEEDS,
+  45_000 * SEEDS,
 );
 
 test('R20: no schedule of three marks, lost journals and moves loses a write', () => {

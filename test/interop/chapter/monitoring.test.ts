@@ -103,7 +103,11 @@ describeWith(needs, 'a ring that Prometheus watches', () => {
     // A ticket without resources is unprotected, which raises an alert.
     for (const site of hostNames.slice(0, 2)) await done(site, TIE_DUMMY);
     await done(first, 'geo grant db');
-    await waitUntil('the ticket to be protected', () => done(first, 'geo status --check'), patience);
+    await waitUntil(
+      'the ticket to be protected',
+      () => done(first, 'geo status --check'),
+      patience,
+    );
   }, STORY_MS);
   afterAll(() => hosts.dispose(), STORY_MS);
 

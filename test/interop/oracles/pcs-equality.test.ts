@@ -104,7 +104,10 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo and pcs', () => {
 
 /** JSON is compared without its form, text without the blanks that today's pcs has in `(id: ID)`. */
 function comparable(printed: string, words: readonly string[]): string {
-  const text = printed.replace(/^Deprecation Warning: .*\n/gm, '');
+  const text = printed
+    .replace(/^Deprecation Warning: .*\n/gm, '')
+    // The manual lists this warning among the differences from pcs.
+    .replace(/^Warning: .* \[edit-unknown\]\n/gm, '');
   const isJson = words.includes('json');
   // What pcs warns about comes before its JSON.
   if (isJson) return JSON.stringify(JSON.parse(text.slice(text.indexOf('{'))), null, 1);

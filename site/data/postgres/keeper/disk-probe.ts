@@ -130,17 +130,15 @@ export function diskProbe(
         failingSinceMs: Infinity,
         fault: null,
       };
-      folders = [...probedFolders(resource)]
-        .toReversed()
-        .map(
-          ([path, holds]) =>
-            folders.find((one) => one.path === path) ?? {
-              path,
-              holds,
-              seenOn: new Set(),
-              ...fresh,
-            },
-        );
+      folders = [...probedFolders(resource)].toReversed().map(
+        ([path, holds]) =>
+          folders.find((one) => one.path === path) ?? {
+            path,
+            holds,
+            seenOn: new Set(),
+            ...fresh,
+          },
+      );
     }
     if (!isRunning) for (const { seenOn } of folders) seenOn.clear();
     startDueTests(
