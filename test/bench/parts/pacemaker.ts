@@ -100,9 +100,15 @@ async function takeOverMs(ring: BenchRing): Promise<readonly number[]> {
     { timeoutMs: LIMIT_MS, everyMs: 20 },
   );
   const log = ring.member('site2').log();
-  const elections = log.matchAll(/"time":"([^"]+)".*"ticket":"([^"]+)".*"why":"elected in/g);
+  const elections = log.matchAll(
+    /"time":"([^"]+)".*"ticket":"([^"]+)","state":"leader","before":"candidate"/g,
+  );
   const electedAt = new Map([...elections].map(([, time = '', ticket = '']) => [ticket, time]));
-  return [...storedAt].map(([ticket, atMs]) => atMs - Date.parse(electedAt.get(ticket) ?? ''));
+  return [...storedAt].map(([ticket, atMs]) => {
+    const time = electedAt.get(ticket);
+    if (time === undefined) throw new Error(`the log of site2 has no election of ${ticket}`);
+    return atMs - Date.parse(time);
+  });
 }
 
 const loop = `for ticket; do
