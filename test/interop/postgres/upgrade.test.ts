@@ -1,5 +1,5 @@
 /** Two sites that an earlier release has set up are upgraded in place, one member at a time. */
-import { expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { buildRelease } from '../../released/build-release.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
@@ -32,6 +32,9 @@ const HOME = '/usr/lib/geobooth-under-test';
 const releases = ['0.1.0-third', '0.6.0'] as const;
 
 describeWith(needs, 'a database of an earlier release', () => {
+  // The first build of a release may install its dependencies, which takes minutes.
+  for (const release of releases) beforeAll(async () => void (await buildRelease(release)));
+
   test.each(releases)(
     '%s is upgraded without a restart, a copy or a mark, and moves between releases',
     { timeout: 600_000 },
