@@ -1,7 +1,7 @@
 // Generated pairs of ring files, and mutants that show that the checks of a change can fail.
 import { expect, test } from 'vitest';
-import { playGenerated } from '../../simulation/changes/apply-pairs.ts';
-import { loadMutant } from '../../simulation/changes/mutant.ts';
+import { playGenerated } from '../simulation/changes/apply-pairs.ts';
+import { loadMutant } from '../simulation/changes/mutant.ts';
 
 test.each(Array.from({ length: 8 }, (_, index) => index + 1))(
   'the pair of seed %d keeps the rules of a change',

@@ -1,7 +1,7 @@
 /** Enumerates the addition of a witness, and shows that the enumeration of it and of the changes of a database can fail. */
 import { expect, test } from 'vitest';
-import { enumerate, faults } from '../../simulation/changes/database-changes.ts';
-import { loadMutant } from '../../simulation/changes/mutant.ts';
+import { enumerate, faults } from '../simulation/changes/database-changes.ts';
+import { loadMutant } from '../simulation/changes/mutant.ts';
 
 const PATIENT = { timeout: 120_000 };
 
