@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Cib } from '../../../core/cluster/cib/model.ts';
 import { ok } from '../../../core/base/problem.ts';
-import { withTicket } from '../../../core/cluster/scheduler/result/change.ts';
+import { withTicketChange } from '../../../core/cluster/scheduler/result/change.ts';
 import { clusterReports } from '../../../site/io/cluster-report.ts';
 import { snapshotOfCib } from '../../../site/pacemaker/snapshot.ts';
 import { cibOfCluster } from '../../core/cluster/scheduler/cluster.ts';
@@ -116,7 +116,7 @@ test.each([
     nodes: { a: { db: 'start' }, b: { db: 'start' } },
     transient: { a: transient },
   });
-  const found = await reportIn(withTicket(cib, 'T', isGranted ? 'grant' : 'revoke'));
+  const found = await reportIn(withTicketChange(cib, ['T'], isGranted ? 'grant' : 'revoke'));
   expect(found?.resources).toMatchObject([{ id: 'db', state: 'started', isUnpromoted: true }]);
   expect(found?.resources[0]?.wrong).toBe(wrong);
   expect(found?.obstacles.flatMap(({ next }) => next ?? [])).toEqual(

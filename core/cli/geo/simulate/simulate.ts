@@ -15,7 +15,7 @@ import { executionEpochSOf } from '../../../cluster/cib/read/read.ts';
 import {
   type TicketChange,
   withNodeDown,
-  withTicket,
+  withTicketChange,
 } from '../../../cluster/scheduler/result/change.ts';
 import { leftOut } from '../../../cluster/scheduler/explain/not-considered.ts';
 import { decidedOtherwise } from '../../../cluster/scheduler/explain/older-versions.ts';
@@ -145,9 +145,7 @@ function withChanges(cib: Cib, call: Call, path: string): Result<Cib, Problem> {
     ['activate', valuesOf(call, '--ticket-activate')],
   ];
   let changed = cib;
-  for (const [change, names] of tickets) {
-    for (const name of names) changed = withTicket(changed, name, change);
-  }
+  for (const [change, names] of tickets) changed = withTicketChange(changed, names, change);
   for (const name of valuesOf(call, '--node-down')) {
     const next = withNodeDown(changed, name);
     if (next === null) {

@@ -4,7 +4,7 @@ import type { Cib } from '../../cib/model.ts';
 import { type PrimitiveRsc, ROLE, type Run, allPrimitives, cloneOf } from '../cluster/model.ts';
 import { spareParts } from '../host-primitives.ts';
 import { type PlanContext, decide, readRun } from '../plan-cluster.ts';
-import { withTicket } from '../result/change.ts';
+import { withTicketChange } from '../result/change.ts';
 import { reachesThreshold } from '../placement/failures.ts';
 import { scoreAgainstPromotion } from '../placement/promotion.ts';
 import { describeReason } from '../result/describe-reason.ts';
@@ -21,10 +21,7 @@ export function heldBack(
   tickets: readonly string[],
   context: PlanContext,
 ): ReadonlyMap<string, HeldBack> {
-  const granted = tickets.reduce(
-    (changed, ticket) => withTicket(withTicket(changed, ticket, 'grant'), ticket, 'activate'),
-    cib,
-  );
+  const granted = withTicketChange(withTicketChange(cib, tickets, 'grant'), tickets, 'activate');
   const run = readRun(granted, context);
   const { graph } = decide(run);
   const entries = new Map(resourceEntries(run, graph).map((entry) => [entry.rsc, entry]));

@@ -3,15 +3,18 @@ import type { Cib, NodeState, TicketState } from '../../cib/model.ts';
 
 export type TicketChange = 'grant' | 'revoke' | 'standby' | 'activate';
 
-/** The CIB with the ticket changed; a missing ticket is created. */
-export function withTicket(cib: Cib, id: string, change: TicketChange): Cib {
-  const ticket = cib.tickets.get(id) ?? unknownTicket(id);
-  const changed: TicketState = {
-    ...ticket,
-    isGranted: change === 'grant' || (change !== 'revoke' && ticket.isGranted),
-    isStandby: change === 'standby' || (change !== 'activate' && ticket.isStandby),
-  };
-  return { ...cib, tickets: new Map([...cib.tickets, [id, changed]]) };
+/** The CIB with these tickets changed; a missing ticket is created. */
+export function withTicketChange(cib: Cib, ids: readonly string[], change: TicketChange): Cib {
+  const tickets = new Map(cib.tickets);
+  for (const id of ids) {
+    const ticket = tickets.get(id) ?? unknownTicket(id);
+    tickets.set(id, {
+      ...ticket,
+      isGranted: change === 'grant' || (change !== 'revoke' && ticket.isGranted),
+      isStandby: change === 'standby' || (change !== 'activate' && ticket.isStandby),
+    });
+  }
+  return { ...cib, tickets };
 }
 
 const unknownTicket = (id: string): TicketState => ({
