@@ -34,9 +34,11 @@ test.each<[Partial<Outgoing>, string[]]>([
 });
 
 test('the environment is that of the daemon', async () => {
-  const daemon = spawn('/bin/sleep', ['60'], { env: { A: 'b=c', ...unverified } });
+  const daemon = spawn('/bin/cat', { env: { A: 'b=c', ...unverified } });
   onTestFinished(() => void daemon.kill());
-  await once(daemon, 'spawn');
+  // The event "spawn" can come before the kernel shows the environment, so wait until the program answers.
+  daemon.stdin.write('\n');
+  await once(daemon.stdout, 'data');
   const here = { local: { webhook: hook }, daemonPid: () => Promise.resolve(daemon.pid) };
   expect(await outgoingChecks(here, { members: [], path: '' })).toMatchObject([
     { code: 'certificates-unverified' },
