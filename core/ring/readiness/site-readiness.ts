@@ -74,15 +74,17 @@ export function readinessFor(purpose: Purpose, candidate: Candidate): SiteReadin
   });
   const temporary = isMove ? relevant.filter((one) => isTemporary(one, reported)) : [];
   const lasting = relevant.filter((one) => !temporary.includes(one));
+  const catchUp = isPlanned && lasting.length === 0 ? catchUpOf(candidate) : [];
   return {
     obstacles: [
       ...silence(candidate),
-      ...lag(candidate),
+      ...(catchUp.length === 0 ? lag(candidate) : []),
       ...lasting.map((one) => withRemedy(one, address)),
       ...(needsAll ? missingParts(candidate) : []),
       ...(isPlanned ? olderDefinition(candidate) : []),
     ],
     waits: [
+      ...catchUp,
       ...temporary
         .filter((one) => ruleOf(one).move === 'waits')
         .map(({ message }) => `${address} is not ready: ${message}`),
@@ -108,6 +110,17 @@ function lag({ copy }: Candidate): readonly Obstacle[] {
   if (copy?.isBehind !== true) return [];
   const message = `${behindText(copy)}, so a move would lose acknowledged writes; move the ticket when that site has caught up`;
   return [{ code: 'copy-behind', message }];
+}
+
+/** A keeper catches up by itself, for example just after a move, and says so within seconds if it cannot. */
+function catchUpOf({ site, copy }: Candidate): readonly string[] {
+  if (copy?.isBehind !== true || site.kind !== 'report') return [];
+  const { keeper, warnings = [] } = site.ticket;
+  const isWorking =
+    keeper !== undefined &&
+    keeper.isResourceStopped !== true &&
+    !warnings.some(({ code }) => code === 'keeper-failing');
+  return isWorking ? [`${behindText(copy)} and has to catch up`] : [];
 }
 
 function olderDefinition({ address, site, others = [] }: Candidate): readonly Obstacle[] {

@@ -57,3 +57,24 @@ test('a site may lack the resources that the ring file wants elsewhere, but no o
   expect(readyFor({ site, models: [['web', 'backup']] })).toEqual(purposes);
   expect(readyFor({ site, models: [['web', 'backup', 'address']] })).toEqual(['move']);
 });
+
+const keeper = { database: { role: 'standby' }, takeoverMs: 0 };
+test.each<[string, object, string[]]>([
+  ['a keeper at work', { keeper }, ['move', 'drill', 'failback']],
+  ['no keeper', {}, []],
+  ['a stopped resource', { keeper: { ...keeper, isResourceStopped: true } }, []],
+  ['a failing keeper', { keeper, warnings: [{ code: 'keeper-failing', message: '' }] }, []],
+  ['unusable data', { keeper, obstacles: [{ code: 'copy-unusable', message: '' }] }, []],
+])('the moves that wait for a site that is behind and has %s', (_, more, expected) => {
+  const copy = { site: '192.0.2.12', isBehind: true };
+  const candidate = {
+    address: copy.site,
+    site: reportWith(more),
+    copy,
+    hasService: true,
+    models: [],
+  };
+  const waiting = purposes.filter((one) => readinessFor(one, candidate).obstacles.length === 0);
+  expect(waiting).toEqual(expected);
+  expect(readyFor(candidate)).toEqual([]);
+});
