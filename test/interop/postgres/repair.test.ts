@@ -179,6 +179,18 @@ describeWith(needs, 'routine repairs', () => {
     }
   });
 
+  test('a move waits for a standby that is catching up', STORY, async () => {
+    const receiver = await hosts.sql(two, 'select pid from pg_stat_wal_receiver');
+    await hosts.say(two, `kill -STOP ${receiver}`);
+    await untilStatus(hosts, one, /UNPROTECTED: \S+ is .*behind/);
+    const move = hosts.say(one, `geo move db ${two}`);
+    await untilStatus(hosts, one, /has to catch up/);
+    await hosts.say(two, `kill -CONT ${receiver}`);
+    await move;
+    await hosts.say(one, `geo move db ${one}`);
+    await inSync(one);
+  });
+
   /** The primary writes what its standby never gets, and loses the ticket. */
   async function failOver(from: Site, to: Site) {
     await hosts.say(
@@ -227,6 +239,9 @@ describeWith(needs, 'routine repairs', () => {
     await waitUntil('the write to arrive', () => hosts.sql(two, 'select from small'), PATIENCE);
     await hosts.say(two, `chown postgres: ${SPACE}`);
     expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain('(ready');
+    await hosts.say(two, `${DISABLE} && ${ENABLE} --wait`);
+    expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain('(ready');
+    expect((await hosts.run(one, `geo move db ${two} --force`)).code).toBe(1);
     await hosts.say(two, 'geo postgres standby db --replace-data');
     await inSync(one);
     expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');

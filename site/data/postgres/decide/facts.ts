@@ -54,9 +54,9 @@ export interface KeeperSetup {
 }
 
 export interface DataFault {
-  readonly fault: 'missing' | 'restored' | 'half-rewound';
+  readonly fault: 'missing' | 'restored' | 'half-rewound' | 'damaged';
   readonly detail: string;
-  /** That of half-rewound data, if it can still be read. */
+  /** That of half-rewound or damaged data, if it can still be read. */
   readonly system?: string;
 }
 

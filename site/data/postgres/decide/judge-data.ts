@@ -2,7 +2,7 @@
 import type { Wal } from '../documents/notes.ts';
 import { meetsFloor } from './data-floor.ts';
 import type { DataFault } from './facts.ts';
-import { repairFinding } from './repair.ts';
+import { newCopyCommand, repairFinding } from './repair.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import type { KeeperFinding, KeeperRound } from './round.ts';
 import { includes, isLater, latestTimeline, lsnText } from './wal.ts';
@@ -72,6 +72,8 @@ function faultFinding(round: KeeperRound, { fault, detail }: DataFault): KeeperF
   if (fault === 'missing')
     return { code: 'data-missing', message: `${detail}; check that its volume is mounted` };
   if (fault === 'half-rewound') return repairFinding(round, detail);
+  if (fault === 'damaged')
+    return { code: 'copy-unusable', message: detail, next: newCopyCommand(round) };
   const isElsewhere = ring !== null && ring.holder !== null && ring.holder !== ring.self;
   return isElsewhere
     ? { code: 'data-restored', message: detail, next: `geo postgres standby ${ticket}` }

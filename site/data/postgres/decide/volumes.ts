@@ -1,6 +1,5 @@
 /** Decides what a volume that is full, unwritable, missing or stalled means for the primary and for a standby. */
 import type { KeeperFacts, VolumeFault } from './facts.ts';
-import { newCopyCommand } from './repair.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 
 /** A saturated volume is slow, but finishes a write within this time. */
@@ -77,10 +76,7 @@ export function findVolumeFaultsOfStandby(round: KeeperRound): void {
     ...faults.filter(canBlock).map(textOf),
   ];
   const others = faults.filter((one) => !canBlock(one)).map(textOf);
-  const repair = faults.some(({ kind }) => kind === 'replaced')
-    ? { next: newCopyCommand(round) }
-    : {};
   if (blocking.length > 0)
-    obstacles.push({ code: 'database-stalled', message: blocking.join('; '), ...repair });
+    obstacles.push({ code: 'database-stalled', message: blocking.join('; ') });
   if (others.length > 0) warnings.push({ code: 'volume-failing', message: others.join('; ') });
 }

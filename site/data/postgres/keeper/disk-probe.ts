@@ -13,7 +13,8 @@ import { isTablespaceEntry } from '../server/layout.ts';
 import { listAsOwner } from '../../../../core/host/owned-files.ts';
 import { runAsOwner } from '../server/programs.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
-import { type Server, walFolder } from '../server/server.ts';
+import { markAsDamaged } from '../server/read-data.ts';
+import { hasFile, type Server, STANDBY_SIGNAL, walFolder } from '../server/server.ts';
 
 const EVERY_MS = 5000;
 const SLOW_MS = 1000;
@@ -42,6 +43,9 @@ function isFull(folder: string): boolean {
   return (blocks > 0 && bavail * bsize < FULL_BYTES) || (files > 0 && ffree === 0);
 }
 
+const replacedText = (path: string): string =>
+  `the volume of the tablespace in ${path} was replaced while the standby ran, so its data is incomplete; check that the right volume is mounted`;
+
 /** `error`: what the test write on its volume has said; empty: it has succeeded. */
 function examine(server: Server, folder: Folder, error: string): void {
   const { path, holds } = folder;
@@ -52,8 +56,11 @@ function examine(server: Server, folder: Folder, error: string): void {
       listAsOwner(server.owner, path).some((name) => isTablespaceEntry(name, majorVersion(server)));
     if (!isThere) return 'missing';
     folder.device = statSync(path).dev;
-    // A standby creates that folder again when it replays a write, without the data that was in it.
-    if (folder.seenOn.add(folder.device).size > 1 && holds === 'tablespace') return 'replaced';
+    if (folder.seenOn.add(folder.device).size > 1 && holds === 'tablespace') {
+      // A standby creates that folder again when it replays a write, without the data that was in it.
+      if (hasFile(server, STANDBY_SIGNAL)) markAsDamaged(server, replacedText(path));
+      return 'replaced';
+    }
     // Another mount of the same volume may be read-only.
     accessSync(path, constants.W_OK);
     if (/No space left|quota exceeded/.test(error) || isFull(path)) return 'full';

@@ -22,7 +22,7 @@ import type { ArchiveCommands } from './archive.ts';
 import { diskProbe } from './disk-probe.ts';
 import { followingOf, isStartedByOldRelease } from './following.ts';
 import { inspector, type Inspected, type InspectionTarget } from './inspect.ts';
-import { dataReader, faultOfData, type DataQuestion } from '../server/read-data.ts';
+import { dataReader, faultOfData, unusableData, type DataQuestion } from '../server/read-data.ts';
 import { recoveryProgress } from './recovery-progress.ts';
 import { localSession, type Activity, type LocalSession } from './session.ts';
 import { isAbove, isStartedWithSlot, type StartedServer } from './start-server.ts';
@@ -109,7 +109,11 @@ export async function observeServer(watched: Watched, wish: ObserveWish): Promis
     return { ...nothing, data: { fault: 'missing', detail: absenceText(resource) } };
   const postmaster = postmasterOf(resource);
   const activity = await session.activity(postmaster);
-  if (postmaster !== null) return observeData(watched, wish, postmaster, activity);
+  if (postmaster !== null) {
+    const observed = await observeData(watched, wish, postmaster, activity);
+    const unusable = unusableData(resource);
+    return unusable?.fault === 'damaged' ? { ...observed, data: unusable } : observed;
+  }
   const fault = faultOfData(resource);
   if (fault !== null) return { ...nothing, data: fault };
   return observeData(watched, wish, null, null).catch((thrown: unknown) => ({

@@ -19,7 +19,8 @@ import type { KeeperAt } from './keepers.ts';
 
 async function dataAt(server: Server): Promise<Data | DataFault> {
   const fault = faultOfData(server);
-  if (fault !== null) return fault;
+  // Damaged data still has its WAL, which shows whether it has commits of its own.
+  if (fault !== null && fault.fault !== 'damaged') return fault;
   const question = { control: readControl(server), details: await controlDetails(server) };
   return asOwner(server.owner, () =>
     dataReader(server)({ ...question, pid: null, end: null, replayLsn: 0 }),

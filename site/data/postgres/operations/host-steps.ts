@@ -93,10 +93,7 @@ export async function faultOfOwnData({ context, ticket, self }: Database): Promi
   return (
     (ring.ok ? ring.value.findings : []).find(
       (one) =>
-        one.ticket === ticket &&
-        one.member === self &&
-        (/^(?:copy-unusable|data-)/.test(one.state) ||
-          one.next?.includes('--replace-data') === true),
+        one.ticket === ticket && one.member === self && /^(?:copy-unusable|data-)/.test(one.state),
     )?.message ?? null
   );
 }

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { readCopies } from '../../../../core/client/ask-copies.ts';
 import { removeAsOwner } from '../../../../core/host/owned-files.ts';
 import { writeRecord } from '../server/record.ts';
-import { passwordFile, rewindMark } from '../server/replication-settings.ts';
+import { unusableData } from '../server/read-data.ts';
+import { passwordFile } from '../server/replication-settings.ts';
 import { configured, postmasterOf, poolersFile, serviceFile } from '../server/server.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
@@ -50,9 +51,10 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
   const server = await findServer(record.pgdata, null);
   const isPrimary = copies.holder === self;
   await refuseWithOwnPoolers(await keepersOf(context, ticket)());
-  if (existsSync(rewindMark(server)))
+  const unusable = unusableData(server);
+  if (unusable !== null)
     throw new PostgresFailure(
-      `a rewind was interrupted, so the data is unusable; first copy it again: geo postgres standby ${ticket} --replace-data`,
+      `${unusable.detail}; first copy it again: geo postgres standby ${ticket} --replace-data`,
     );
   const fault = isPrimary ? await faultOfOwnData(database) : null;
   if (fault !== null)

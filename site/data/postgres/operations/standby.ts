@@ -268,7 +268,7 @@ async function checkAdoption(
   if (!isBackup && !hasFile(server, STANDBY_SIGNAL))
     refuse('has data that is neither a standby nor a restored backup');
   if (existsSync(rewindMark(server)) && !hasFile(server, RECOVERY_SIGNAL))
-    refuse('has data whose rewind or copy was interrupted');
+    refuse('has data that is damaged, or whose rewind or copy was interrupted');
   const system = await using(connect(), ({ run }) => run('IDENTIFY_SYSTEM'));
   if (system !== readControl(server).system) refuse('has the data of another database');
   return isBackup;

@@ -1,8 +1,8 @@
 /** Reads from the files of a server what its data is. */
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import type { Wal } from '../documents/notes.ts';
 import { readControl, type ControlDetails, type ControlFile } from './control-file.ts';
-import { asOwner, readAsOwner } from '../../../../core/host/owned-files.ts';
+import { asOwner, readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { rewindMark, writtenSettings } from './replication-settings.ts';
 import {
   type Server,
@@ -30,8 +30,20 @@ export interface DataQuestion {
   readonly replayLsn: number;
 }
 
-export const isRewinding = (server: Server): boolean =>
-  asOwner(server.owner, () => existsSync(rewindMark(server)));
+/** Why only a new copy or a backup can make the data usable again; null: nothing is known against it. */
+export function unusableData(server: Server): DataFault | null {
+  const damage = readAsOwner(server.owner, rewindMark(server));
+  if (damage === null) return null;
+  return damage === ''
+    ? {
+        fault: 'half-rewound',
+        detail: 'a rewind or a copy was interrupted, so the data is unusable',
+      }
+    : { fault: 'damaged', detail: Buffer.from(damage, 'latin1').toString().trim() };
+}
+
+export const markAsDamaged = (server: Server, why: string): void =>
+  writeAsOwner(server.owner, rewindMark(server), `${why}\n`);
 
 export function faultOfData(server: Server): DataFault | null {
   // An operator may have restored a backup over data that was unusable.
@@ -40,12 +52,12 @@ export function faultOfData(server: Server): DataFault | null {
       fault: 'restored',
       detail: `the data was restored from a backup, and has a ${RECOVERY_SIGNAL}`,
     };
-  if (!isRewinding(server)) return null;
-  const detail = 'a rewind or a copy was interrupted, so the data is unusable';
+  const unusable = unusableData(server);
+  if (unusable === null) return null;
   try {
-    return { fault: 'half-rewound', detail, system: readControl(server).system };
+    return { ...unusable, system: readControl(server).system };
   } catch {
-    return { fault: 'half-rewound', detail };
+    return unusable;
   }
 }
 

@@ -11,7 +11,7 @@ export const ROLE = 'geobooth';
 export const passwordFile = (server: Pick<Server, 'pgdata'>): string =>
   join(ownFolder(server), 'pgpass');
 
-/** It exists while pg_rewind changes the data, which is unusable if that is interrupted. */
+/** The data is unusable while this file exists. It is empty during a rewind or a copy, and otherwise says what has damaged the data. */
 export const rewindMark = (server: Server): string => join(ownFolder(server), 'rewinding');
 
 /** The timeouts also end a connection to a host that has lost its power. */
