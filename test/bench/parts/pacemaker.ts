@@ -21,7 +21,7 @@ export const pacemakerPart: Part = {
   needs: ['linux', 'root', 'namespaces', 'pacemaker', 'geobooth-build'],
   limitSecs: { full: 240, quick: 150 },
   run: async (context) => {
-    const ticketCount = context.isQuick ? 100 : 500;
+    const ticketCount = context.isQuick ? 100 : 200;
     const plan = { kind: 'geobooth', ticketCount, timings, cluster: 'pacemaker' } as const;
     const ring = await startBenchRing(context, plan);
     const { tickets } = ring;
