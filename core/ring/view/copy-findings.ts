@@ -3,6 +3,7 @@ import { sizeText } from '../../base/byte-size.ts';
 import { kindOf } from '../../base/data-kind-name.ts';
 import { behindText, copyOf, otherCopies, type CopyFacts } from '../readiness/copies.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
+import { ticketIn } from '../report/member-report.ts';
 import { databasesOf } from './databases.ts';
 import { finding, type Finding } from './explanation.ts';
 
@@ -14,11 +15,21 @@ export function dataLossText(sites: readonly SeenMember[], facts: CopyFacts): st
   return lags.length === 0 ? '' : `asynchronous: would lose ${sizeText(Math.max(...lags))} now`;
 }
 
+/** The cause may have to be repaired before a new copy. */
+function whyUnusable(address: string, { ring, ticket }: CopyFacts): string {
+  const site = ring.seen.find((one) => one.address === address);
+  const reported = site?.isThere === true ? ticketIn(site.report, ticket.ticket) : undefined;
+  return (
+    reported?.obstacles.find(({ code }) => code === 'copy-unusable')?.message ??
+    'the copy of the data at this site can no longer follow the holder'
+  );
+}
+
 export function copyFindings(facts: CopyFacts): readonly Finding[] {
   const { ticket } = facts.ticket;
   return otherCopies(facts).flatMap((copy) => {
     if (copy.state === 'unusable') {
-      const message = 'the copy of the data at this site can no longer follow the holder';
+      const message = whyUnusable(copy.site, facts);
       const data = databasesOf(facts).databases?.find(({ kind }) => kind !== undefined);
       const next = `geo ${kindOf(data)} standby ${ticket} --replace-data`;
       return [finding('copy-unusable', copy.site, message, next)];

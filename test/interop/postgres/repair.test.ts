@@ -233,17 +233,27 @@ describeWith(needs, 'routine repairs', () => {
     expect(await lostCommits(hosts, two)).toEqual([]);
   });
 
-  test('a standby that has written to an empty mount point needs a new copy', STORY, async () => {
-    await hosts.say(two, `mount -t tmpfs tmpfs ${SPACE}`);
-    await hosts.sql(one, 'create table small tablespace space as select 1');
-    await waitUntil('the write to arrive', () => hosts.sql(two, 'select from small'), PATIENCE);
-    await hosts.say(two, `chown postgres: ${SPACE}`);
-    expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain('(ready');
-    await hosts.say(two, `${DISABLE} && ${ENABLE} --wait`);
-    expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain('(ready');
-    expect((await hosts.run(one, `geo move db ${two} --force`)).code).toBe(1);
-    await hosts.say(two, 'geo postgres standby db --replace-data');
-    await inSync(one);
-    expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');
-  });
+  test.each([
+    ['running', 'true', 'true'],
+    ['stopped', DISABLE, ENABLE],
+  ])(
+    'a standby that has lost a volume while %s needs a new copy',
+    STORY,
+    async (table, stop, start) => {
+      await hosts.say(two, `${stop} && mount -t tmpfs -o uid=postgres,gid=postgres tmpfs ${SPACE}`);
+      await hosts.sql(one, `create table ${table} tablespace space as select 1`);
+      await hosts.say(two, start);
+      expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain(
+        '(ready',
+      );
+      await hosts.say(two, `${DISABLE} && ${ENABLE} --wait`);
+      expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain(
+        '(ready',
+      );
+      expect((await hosts.run(one, `geo move db ${two} --force`)).code).toBe(1);
+      await hosts.say(two, 'geo postgres standby db --replace-data');
+      await inSync(one);
+      expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');
+    },
+  );
 });

@@ -4,17 +4,15 @@
  */
 import { accessSync, constants, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { errnoCode } from '../../../../core/host/errno.ts';
 import type { Resource } from '../agent/resource.ts';
 import type { KeeperFacts, VolumeFault } from '../decide/facts.ts';
-import { majorVersion } from '../server/configuration.ts';
 import type { SqlConnection } from '../server/connection.ts';
-import { isTablespaceEntry } from '../server/layout.ts';
-import { listAsOwner } from '../../../../core/host/owned-files.ts';
 import { runAsOwner } from '../server/programs.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
-import { markAsDamaged } from '../server/read-data.ts';
-import { hasFile, type Server, STANDBY_SIGNAL, walFolder } from '../server/server.ts';
+import { type Server, walFolder } from '../server/server.ts';
+import { examineTablespace, type TablespaceDevices } from './tablespace-watch.ts';
 
 const EVERY_MS = 5000;
 const SLOW_MS = 1000;
@@ -26,13 +24,16 @@ interface Folder {
   readonly holds: VolumeFault['holds'] | 'data';
   /** Folders on the same volume share a test; null: unknown. */
   device: number | null;
-  /** The devices on which the folder has been while the server runs. */
-  readonly seenOn: Set<number>;
   dueMs: number;
   /** When the running test began, and the first of those that have failed since. */
   testedSinceMs: number;
   failingSinceMs: number;
   fault: VolumeFault['kind'] | null;
+}
+
+interface Volumes {
+  readonly server: Server;
+  readonly tablespaces: Map<string, TablespaceDevices>;
 }
 
 /** The test write reuses its own block, so it succeeds on a disk on which no table can grow. */
@@ -43,24 +44,13 @@ function isFull(folder: string): boolean {
   return (blocks > 0 && bavail * bsize < FULL_BYTES) || (files > 0 && ffree === 0);
 }
 
-const replacedText = (path: string): string =>
-  `the volume of the tablespace in ${path} was replaced while the standby ran, so its data is incomplete; check that the right volume is mounted`;
-
 /** `error`: what the test write on its volume has said; empty: it has succeeded. */
-function examine(server: Server, folder: Folder, error: string): void {
+function examine({ server, tablespaces }: Volumes, folder: Folder, error: string): void {
   const { path, holds } = folder;
   const faultOf = (): Folder['fault'] => {
-    // An empty mount point lacks the folder of this version.
-    const isThere =
-      holds !== 'tablespace' ||
-      listAsOwner(server.owner, path).some((name) => isTablespaceEntry(name, majorVersion(server)));
-    if (!isThere) return 'missing';
+    const lost = holds === 'tablespace' ? examineTablespace(server, path, tablespaces) : null;
+    if (lost !== null) return lost;
     folder.device = statSync(path).dev;
-    if (folder.seenOn.add(folder.device).size > 1 && holds === 'tablespace') {
-      // A standby creates that folder again when it replays a write, without the data that was in it.
-      if (hasFile(server, STANDBY_SIGNAL)) markAsDamaged(server, replacedText(path));
-      return 'replaced';
-    }
     // Another mount of the same volume may be read-only.
     accessSync(path, constants.W_OK);
     if (/No space left|quota exceeded/.test(error) || isFull(path)) return 'full';
@@ -78,7 +68,7 @@ function examine(server: Server, folder: Folder, error: string): void {
   if (folder.fault !== null) folder.device = null;
 }
 
-async function test(server: Server, first: Folder, group: readonly Folder[]): Promise<void> {
+async function test(volumes: Volumes, first: Folder, group: readonly Folder[]): Promise<void> {
   for (const one of group) [one.dueMs, one.testedSinceMs] = [Infinity, performance.now()];
   const line = [
     'dd',
@@ -87,11 +77,11 @@ async function test(server: Server, first: Folder, group: readonly Folder[]): Pr
     'count=1',
     'conv=fdatasync',
   ];
-  const { code, stderr } = await runAsOwner(server.owner, line, { isFrequent: true });
+  const { code, stderr } = await runAsOwner(volumes.server.owner, line, { isFrequent: true });
   const dueMs = performance.now() + EVERY_MS;
   for (const one of group) {
     if (code === 0 || one === first)
-      examine(server, one, code === 0 ? '' : stderr || 'it has failed');
+      examine(volumes, one, code === 0 ? '' : stderr || 'it has failed');
     else one.device = null;
     const isFailing = one.fault !== null && one.fault !== 'full';
     one.failingSinceMs = isFailing ? Math.min(one.failingSinceMs, one.testedSinceMs) : Infinity;
@@ -99,7 +89,7 @@ async function test(server: Server, first: Folder, group: readonly Folder[]): Pr
   }
 }
 
-function startDueTests(server: Server, folders: readonly Folder[]): void {
+function startDueTests(volumes: Volumes, folders: readonly Folder[]): void {
   const isDue = ({ dueMs }: Folder): boolean => performance.now() >= dueMs;
   let started = 0;
   for (const first of folders) {
@@ -108,7 +98,7 @@ function startDueTests(server: Server, folders: readonly Folder[]): void {
     const sharing = ({ device, testedSinceMs }: Folder): boolean =>
       device !== null && device === first.device && testedSinceMs === Infinity;
     void test(
-      server,
+      volumes,
       first,
       folders.filter((one) => one === first || sharing(one)),
     );
@@ -120,60 +110,76 @@ export type DiskFacts = Pick<
   'diskSilentMs' | 'isDiskFull' | 'volumeFaults' | 'writes'
 >;
 
-/** Returns a function that starts the tests that are due, and says what is known. `primary`: a connection to an open primary. */
-export function diskProbe(
-  resource: Resource,
-): (isRunning: boolean, primary: SqlConnection | null) => DiskFacts {
+export interface DiskProbe {
+  /** Looks at the tablespaces before the server can write to them. */
+  readonly beforeStart: () => Promise<void>;
+  /** Starts the tests that are due, and says what is known. `primary`: a connection to an open primary. */
+  readonly observe: (isRunning: boolean, primary: SqlConnection | null) => DiskFacts;
+}
+
+const UNTESTED = {
+  device: null,
+  dueMs: 0,
+  testedSinceMs: Infinity,
+  failingSinceMs: Infinity,
+  fault: null,
+};
+
+export function diskProbe(resource: Resource): DiskProbe {
   let [folders, listedMs]: [readonly Folder[], number] = [[], -Infinity];
+  const volumes: Volumes = { server: resource, tablespaces: new Map() };
   const countWrites = writeCounter();
-  return (isRunning, primary) => {
-    const nowMs = performance.now();
-    if (isRunning && nowMs - listedMs >= EVERY_MS) {
-      listedMs = nowMs;
-      const fresh = {
-        device: null,
-        dueMs: 0,
-        testedSinceMs: Infinity,
-        failingSinceMs: Infinity,
-        fault: null,
-      };
-      folders = [...probedFolders(resource)].toReversed().map(
-        ([path, holds]) =>
-          folders.find((one) => one.path === path) ?? {
-            path,
-            holds,
-            seenOn: new Set(),
-            ...fresh,
-          },
+  const list = (): void => {
+    listedMs = performance.now();
+    folders = [...probedFolders(resource)]
+      .toReversed()
+      .map(
+        ([path, holds]) => folders.find((one) => one.path === path) ?? { path, holds, ...UNTESTED },
       );
-    }
-    if (!isRunning) for (const { seenOn } of folders) seenOn.clear();
-    startDueTests(
-      resource,
-      folders.filter(({ fault }) => isRunning || fault !== null),
-    );
-    const silentMsOf = ({ testedSinceMs, failingSinceMs }: Folder): number => {
-      const forMs = nowMs - Math.min(testedSinceMs, failingSinceMs);
-      return forMs < SLOW_MS ? 0 : forMs;
-    };
-    const data = folders.filter(({ holds }) => holds === 'data');
-    const volumeFaults = folders.flatMap((one): readonly VolumeFault[] => {
-      const kind = nowMs - one.testedSinceMs >= SLOW_MS ? 'stalled' : one.fault;
-      // The faults of the volume of the data have their own rules.
-      const isWithData = data.some(({ device }) => device !== null && device === one.device);
-      return kind === null || one.holds === 'data' || isWithData
-        ? []
-        : [{ path: one.path, holds: one.holds, kind, forMs: silentMsOf(one) }];
-    });
-    const isDiskFull =
-      data.some(({ fault }) => fault === 'full') ||
-      [walFolder(resource), resource.pgdata].some(isFull);
-    return {
-      diskSilentMs: Math.max(0, ...data.map(silentMsOf)),
-      isDiskFull,
-      volumeFaults,
-      writes: countWrites(isDiskFull || volumeFaults.length > 0 ? primary : null),
-    };
+  };
+  return {
+    beforeStart: async () => {
+      volumes.tablespaces.clear();
+      list();
+      const tests = folders
+        .filter(({ holds, testedSinceMs }) => holds === 'tablespace' && testedSinceMs === Infinity)
+        .map((one) => test(volumes, one, [one]));
+      await Promise.race([Promise.all(tests), sleep(SLOW_MS)]);
+    },
+    observe: (isRunning, primary) => {
+      if (isRunning && performance.now() - listedMs >= EVERY_MS) list();
+      startDueTests(
+        volumes,
+        folders.filter(({ fault }) => isRunning || fault !== null),
+      );
+      const facts = factsOf(resource, folders);
+      const isFaulty = facts.isDiskFull || facts.volumeFaults.length > 0;
+      return { ...facts, writes: countWrites(isFaulty ? primary : null) };
+    },
+  };
+}
+
+function factsOf(server: Server, folders: readonly Folder[]): Required<Omit<DiskFacts, 'writes'>> {
+  const nowMs = performance.now();
+  const silentMsOf = ({ testedSinceMs, failingSinceMs }: Folder): number => {
+    const forMs = nowMs - Math.min(testedSinceMs, failingSinceMs);
+    return forMs < SLOW_MS ? 0 : forMs;
+  };
+  const data = folders.filter(({ holds }) => holds === 'data');
+  const volumeFaults = folders.flatMap((one): readonly VolumeFault[] => {
+    const kind = nowMs - one.testedSinceMs >= SLOW_MS ? 'stalled' : one.fault;
+    // The faults of the volume of the data have their own rules.
+    const isWithData = data.some(({ device }) => device !== null && device === one.device);
+    return kind === null || one.holds === 'data' || isWithData
+      ? []
+      : [{ path: one.path, holds: one.holds, kind, forMs: silentMsOf(one) }];
+  });
+  const isDiskFull =
+    data.some(({ fault }) => fault === 'full') || [walFolder(server), server.pgdata].some(isFull);
+  return {
+    diskSilentMs: Math.max(0, ...data.map(silentMsOf)),
+    isDiskFull,
+    volumeFaults,
   };
 }
 

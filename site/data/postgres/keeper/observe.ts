@@ -19,7 +19,7 @@ import type { KeeperFacts, RunningServer } from '../decide/facts.ts';
 import { lostProcesses } from '../agent/lost-server.ts';
 import { type Resource, absenceText } from '../agent/resource.ts';
 import type { ArchiveCommands } from './archive.ts';
-import { diskProbe } from './disk-probe.ts';
+import { diskProbe, type DiskProbe } from './disk-probe.ts';
 import { followingOf, isStartedByOldRelease } from './following.ts';
 import { inspector, type Inspected, type InspectionTarget } from './inspect.ts';
 import { dataReader, faultOfData, unusableData, type DataQuestion } from '../server/read-data.ts';
@@ -48,7 +48,7 @@ export interface Watched {
   readonly wake: () => void;
   readonly readData: ReturnType<typeof dataReader>;
   readonly inspect: ReturnType<typeof inspector>;
-  readonly probe: ReturnType<typeof diskProbe>;
+  readonly probe: DiskProbe;
   readonly progress: ReturnType<typeof recoveryProgress>;
   /** Names the process and the role, or the stopped data, that `target` and `inspected` describe. */
   subject: string;
@@ -164,7 +164,7 @@ async function observeData(
     data,
     server,
     needsHigherLimits: isStandby && (await lacksLimits(watched, pid, activity)),
-    ...watched.probe(postmaster !== null, isStandby ? null : watched.target.connection),
+    ...watched.probe.observe(postmaster !== null, isStandby ? null : watched.target.connection),
     inspection: watched.inspected,
     copiedPercent: watched.copiedPercent,
   };

@@ -106,9 +106,10 @@ async function changeRole(
       // An inspection during the rewind has not found the configuration files.
       watched.subject = '';
     });
-  if (action.kind === 'start')
+  if (action.kind === 'start') {
+    await watched.probe.beforeStart();
     watched.started = await startServer(resource, data, action, watched.wake);
-  else if (action.kind === 'stop') await shutDown(resource, SHUTDOWN_MS);
+  } else if (action.kind === 'stop') await shutDown(resource, SHUTDOWN_MS);
   else if (action.kind === 'follow') await changeFollowing(resource, action.following);
   else if (action.kind === 'promote')
     await promoteServer(archiveOf(watched), data, await detailsOf(watched), action);
