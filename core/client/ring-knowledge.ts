@@ -46,9 +46,10 @@ export async function ownKnowledge(
 
 export async function readinessOf(
   peer: Result<ApiPeer, Problem>,
+  timeoutMs = REQUEST_MS,
 ): Promise<Result<Readiness, readonly Problem[]>> {
   if (!peer.ok) return err([peer.error]);
-  const question = { method: 'GET', path: '/readiness', timeoutMs: REQUEST_MS } as const;
+  const question = { method: 'GET', path: '/readiness', timeoutMs } as const;
   const answer = await askApi(peer.value, { ...question, answer: Readiness });
   return answer.ok ? ok(answer.value) : err(answer.error.problems);
 }

@@ -12,9 +12,9 @@ import { selectedPeer } from '../../terminal/selected-peer.ts';
 
 /** Which members can vote, and which problems the ring has. */
 export async function ringReadiness(
-  call: Pick<Call, 'flags' | 'here'>,
+  call: Pick<Call, 'flags' | 'here'> & Partial<Pick<Call, 'requestTimeoutMs'>>,
 ): Promise<Result<Readiness, readonly Problem[]>> {
-  const found = await readinessOf(await selectedPeer(call));
+  const found = await readinessOf(await selectedPeer(call), call.requestTimeoutMs ?? undefined);
   if (!found.ok) return found;
   const { configPath } = call.here;
   return ok({

@@ -1,7 +1,9 @@
 // Tests geo's argument parsing in this process, and the built program against a server with scripted answers.
 import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { REQUEST_MS } from '../../../../../core/client/dial.ts';
 import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { describeWith, distDirectory } from '../../../../support/requirements.ts';
 import { runCommand } from '../../../../support/run-command.ts';
@@ -190,6 +192,19 @@ describeWith(['linux', 'geobooth-build'], 'the built geo program', () => {
   const answerBoth = () => {
     server.script((request) => [text(request?.command === 'peers' ? peersText : listText)]);
   };
+
+  test('--request-timeout also applies to the request for readiness', async () => {
+    answerBoth();
+    const stateDir = join(folder.path, 'late');
+    mkdirSync(stateDir);
+    const late = createServer((_, response) => {
+      setTimeout(() => response.writeHead(500).end(), REQUEST_MS + 1000);
+    }).listen(join(stateDir, 'api.sock'));
+    onTestFinished(() => void late.close());
+    const options = ['--full', '--state-dir', stateDir, '--request-timeout', '60'];
+    const { code, stderr } = await geo('booth', 'status', ...ring, ...options);
+    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching(/\[host-answer]/) });
+  });
 
   test('booth status prints the sections as pcs does', async () => {
     answerBoth();
