@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { DataFault } from '../../../../site/data/postgres/decide/facts.ts';
 import { END, type KeeperScene, keeperWith, primaryAtB, walUntil } from './keeper-bench.ts';
 
 const behind = { server: { isStreaming: false }, self: { isBehind: true } };
@@ -15,7 +16,7 @@ const notRewindable: KeeperScene = {
   ...diverged,
   results: { ...forked, rewind: { needsCopy: 'no room' } },
 };
-const faulty = (fault: 'half-rewound' | 'restored' | 'missing', system?: string): KeeperScene => ({
+const faulty = (fault: DataFault['fault'], system?: string): KeeperScene => ({
   ...behind,
   facts: { server: null, data: { fault, detail: fault, ...(system && { system }) } },
 });
@@ -66,6 +67,7 @@ test.each<[string, KeeperScene, string]>([
   ],
   ['its data was restored', faulty('restored'), 'data-restored'],
   ['its volume is missing', faulty('missing'), 'data-missing'],
+  ['it has lost a tablespace', faulty('damaged'), 'copy-unusable'],
   [
     'a file is in the way of a rewind',
     { ...diverged, results: { ...forked, rewind: { failure: 'a file' } } },
@@ -94,6 +96,12 @@ test('a failed copy is retried with growing pauses, and the data is neither star
     undefined,
   ]);
   expect([secondsOf('start'), last?.obstacles]).toEqual([[], ['keeper-failing']]);
+  expect(keeperWith('promote')(scene)).toMatchObject({ done: [], refusal: expect.any(String) });
+});
+
+test('a running standby that has lost a tablespace leaves the replication, and is not promoted', () => {
+  const scene: KeeperScene = { facts: { data: { fault: 'damaged', detail: 'damaged' } } };
+  expect(keeperWith('standby')(scene).note.isLeaving).toBe(true);
   expect(keeperWith('promote')(scene)).toMatchObject({ done: [], refusal: expect.any(String) });
 });
 
