@@ -24,7 +24,7 @@ import {
   writeAsOwner,
 } from '../../../../core/host/owned-files.ts';
 import { lastLines, moveAsOwner, type Ended } from '../server/programs.ts';
-import { connectionTo, rewindMark } from '../server/replication-settings.ts';
+import { connectionTo, unusableMark } from '../server/replication-settings.ts';
 import { STANDBY_SIGNAL, timelineFile, type Server } from '../server/server.ts';
 import { shutDown } from '../server/shut-down.ts';
 import { checkPrimary, foldersOf, oldEntriesIn, type CopyPlan } from './plan-copy.ts';
@@ -91,7 +91,7 @@ const NEEDED_UNTIL_INSTALLED: ReadonlySet<string> = new Set(['PG_VERSION', 'pg_t
 async function deleteOldData(plan: CopyPlan): Promise<void> {
   const { server } = plan;
   await shutDown(server, 0);
-  writeAsOwner(server.owner, rewindMark(server), '');
+  writeAsOwner(server.owner, unusableMark(server), '');
   for (const folder of new Set([...foldersOf(plan), ...tablespacesOf(server).values()]))
     await removeAll(
       server,
@@ -109,7 +109,7 @@ type Move = (from: string, names: readonly string[], to: string) => Promise<void
 export async function installCopy(plan: CopyPlan, undos: Undo[] = []): Promise<void> {
   const { server, waldir, suffix, isSetUp } = plan;
   const { owner, pgdata } = server;
-  const [stage, mark] = [stageIn(pgdata), rewindMark(server)];
+  const [stage, mark] = [stageIn(pgdata), unusableMark(server)];
   const move = mover(server, suffix === null ? [] : undos);
   const isWalInPlace = waldir !== null && waldir === separateWalOf(server);
   // `global` comes last, because no server starts without it.

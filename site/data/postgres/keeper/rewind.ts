@@ -16,7 +16,7 @@ import {
   writeAsOwner,
 } from '../../../../core/host/owned-files.ts';
 import { lastLines } from '../server/programs.ts';
-import { connectionTo, rewindMark } from '../server/replication-settings.ts';
+import { connectionTo, unusableMark } from '../server/replication-settings.ts';
 import { mustRun, ownFolder, placeOptions, STANDBY_SIGNAL, walFolder } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { restrictDataDirectory } from '../server/folders.ts';
@@ -84,7 +84,7 @@ export async function rewindData(rewind: Rewind): Promise<ActionResult> {
     if (needsCopy !== null) return { needsCopy };
     await restoreCommonWal(rewind, common);
     flushAsOwner(owner, walFolder(server));
-    removeDurably(owner, rewindMark(server));
+    removeDurably(owner, unusableMark(server));
     return {};
   } finally {
     for (const descriptor of common.values()) closeSync(descriptor);
@@ -99,11 +99,11 @@ const IS_TRANSIENT = /connect|not advanced|Permission denied|terminating/;
 async function runWithoutSiteFiles(rewind: Rewind): Promise<string | null> {
   const { server } = rewind;
   const { owner } = server;
-  await setSiteFilesAside(server, () => writeAsOwner(owner, rewindMark(server), ''));
+  await setSiteFilesAside(server, () => writeAsOwner(owner, unusableMark(server), ''));
   const { failure, isUsable } = await runRewind(rewind);
   await restoreSiteFiles(server);
   if (failure === null) return null;
-  if (isUsable) removeDurably(owner, rewindMark(server));
+  if (isUsable) removeDurably(owner, unusableMark(server));
   if (isUsable && !IS_TRANSIENT.test(failure)) return `pg_rewind failed: ${failure}`;
   throw new PostgresFailure(`pg_rewind failed: ${failure}`);
 }

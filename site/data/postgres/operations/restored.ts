@@ -10,7 +10,7 @@ import {
   writeAsOwner,
 } from '../../../../core/host/owned-files.ts';
 import { spawnAsOwner } from '../server/programs.ts';
-import { rewindMark, writeSettings } from '../server/replication-settings.ts';
+import { unusableMark, writeSettings } from '../server/replication-settings.ts';
 import {
   hasFile,
   ownFolder,
@@ -57,7 +57,7 @@ export function restoreSteps(database: LocalDatabase, server: FoundServer): read
     );
   const { record } = database;
   const isBackup = [RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name));
-  if (!hasFile(server, 'global/pg_control') || (!isBackup && existsSync(rewindMark(server))))
+  if (!hasFile(server, 'global/pg_control') || (!isBackup && existsSync(unusableMark(server))))
     throw new PostgresFailure(
       `the data in ${server.pgdata} is incomplete; restore it again`,
       'postgres-not-found',
@@ -164,5 +164,5 @@ async function recover(
       ].map((name) => [name, null]),
     ),
   );
-  removeAsOwner(owner, rewindMark(server));
+  removeAsOwner(owner, unusableMark(server));
 }

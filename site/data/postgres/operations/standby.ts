@@ -11,7 +11,7 @@ import { readControl } from '../server/control-file.ts';
 import { readAsOwner, removeAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { type PostgresRecord, writeRecord } from '../server/record.ts';
-import { AUTO_CONF, rewindMark, setOwnLines } from '../server/replication-settings.ts';
+import { AUTO_CONF, unusableMark, setOwnLines } from '../server/replication-settings.ts';
 import {
   configured,
   hasFile,
@@ -93,7 +93,7 @@ async function standbyWork(database: LocalDatabase, options: StandbyOptions): Pr
   const isFollowing =
     isSetUp &&
     postmasterOf(server) !== null &&
-    !existsSync(rewindMark(server)) &&
+    !existsSync(unusableMark(server)) &&
     (await waitFor(isCurrent, RECONNECT_MS, 250)) &&
     !(options.replacesData && (await faultOfOwnData(database)) !== null);
   const fetchAgain = async (): Promise<Keyring> => keyringIn(await fetchOffer(database, holder));
@@ -267,7 +267,7 @@ async function checkAdoption(
   const isBackup = [RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name));
   if (!isBackup && !hasFile(server, STANDBY_SIGNAL))
     refuse('has data that is neither a standby nor a restored backup');
-  if (existsSync(rewindMark(server)) && !hasFile(server, RECOVERY_SIGNAL))
+  if (existsSync(unusableMark(server)) && !hasFile(server, RECOVERY_SIGNAL))
     refuse('has data that is damaged, or whose rewind or copy was interrupted');
   const system = await using(connect(), ({ run }) => run('IDENTIFY_SYSTEM'));
   if (system !== readControl(server).system) refuse('has the data of another database');
@@ -285,7 +285,7 @@ function adoptStep({ server, record }: Standby): HostStep {
       writePassword(server, record.offer.password);
       adoptLostAndFound(server, pgdata);
       writeAsOwner(owner, join(pgdata, STANDBY_SIGNAL), '');
-      for (const path of [join(pgdata, RECOVERY_SIGNAL), rewindMark(server)])
+      for (const path of [join(pgdata, RECOVERY_SIGNAL), unusableMark(server)])
         removeAsOwner(owner, path);
     },
     undo: () => {
@@ -324,7 +324,7 @@ function stopSteps(
   const { starter } = record;
   const wasRunning = postmasterOf(server) !== null;
   // The keeper makes a new copy of data that is unusable.
-  const isToRun = (): boolean => wasRunning || existsSync(rewindMark(server));
+  const isToRun = (): boolean => wasRunning || existsSync(unusableMark(server));
   return [
     {
       what: `stop the server in ${server.pgdata}, and keep ${starter.unit ?? 'the system'} from starting it`,

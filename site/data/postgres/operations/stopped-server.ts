@@ -4,7 +4,7 @@ import type { ActionResult } from '../decide/actions.ts';
 import type { SharedSettings } from '../documents/notes.ts';
 import { obeySettingsTask, type SettingsTask } from '../server/change-settings.ts';
 import type { PostgresRecord } from '../server/record.ts';
-import { rewindMark } from '../server/replication-settings.ts';
+import { unusableMark } from '../server/replication-settings.ts';
 import { hasFile, postmasterOf } from '../server/server.ts';
 import { knownSettings } from '../server/shared-settings.ts';
 import type { Database } from './database.ts';
@@ -25,7 +25,7 @@ export async function stoppedServer(
   if (
     server === null ||
     !hasFile(server, 'global/pg_control') ||
-    existsSync(rewindMark(server)) ||
+    existsSync(unusableMark(server)) ||
     postmasterOf(server) !== null
   )
     return null;

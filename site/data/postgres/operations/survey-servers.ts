@@ -16,7 +16,7 @@ import {
   type SettingChanges,
   unquoted,
   writtenSettings,
-  rewindMark,
+  unusableMark,
 } from '../server/replication-settings.ts';
 import {
   hasFile,
@@ -143,7 +143,7 @@ async function dataOf(server: Server): Promise<ServerSurvey['data']> {
     system: hasFile(server, 'global/pg_control') ? readControl(server).system : '',
     isCopy:
       [STANDBY_SIGNAL, RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name)) &&
-      !existsSync(rewindMark(server)),
+      !existsSync(unusableMark(server)),
     hasClients:
       postmasterOf(server) !== null && (await sql(server, CLIENTS).catch(() => []))[0]?.[0] !== '0',
   };

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import type { Wal } from '../documents/notes.ts';
 import { readControl, type ControlDetails, type ControlFile } from './control-file.ts';
 import { asOwner, readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
-import { rewindMark, writtenSettings } from './replication-settings.ts';
+import { unusableMark, writtenSettings } from './replication-settings.ts';
 import {
   type Server,
   hasFile,
@@ -32,7 +32,7 @@ export interface DataQuestion {
 
 /** Why only a new copy or a backup can make the data usable again; null: nothing is known against it. */
 export function unusableData(server: Server): DataFault | null {
-  const damage = readAsOwner(server.owner, rewindMark(server));
+  const damage = readAsOwner(server.owner, unusableMark(server));
   if (damage === null) return null;
   return damage === ''
     ? {
@@ -43,7 +43,7 @@ export function unusableData(server: Server): DataFault | null {
 }
 
 export const markAsDamaged = (server: Server, why: string): void =>
-  writeAsOwner(server.owner, rewindMark(server), `${why}\n`);
+  writeAsOwner(server.owner, unusableMark(server), `${why}\n`);
 
 export function faultOfData(server: Server): DataFault | null {
   // An operator may have restored a backup over data that was unusable.

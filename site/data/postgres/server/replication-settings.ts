@@ -12,7 +12,7 @@ export const passwordFile = (server: Pick<Server, 'pgdata'>): string =>
   join(ownFolder(server), 'pgpass');
 
 /** The data is unusable while this file exists. It is empty during a rewind or a copy, and otherwise says what has damaged the data. */
-export const rewindMark = (server: Server): string => join(ownFolder(server), 'rewinding');
+export const unusableMark = (server: Server): string => join(ownFolder(server), 'rewinding');
 
 /** The timeouts also end a connection to a host that has lost its power. */
 export const connectionFields = (
