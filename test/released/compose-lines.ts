@@ -81,8 +81,9 @@ const withValue = (name: string): readonly string[] => {
 };
 
 function planOf(line: string, rows: readonly CommandRow[]): Plan {
-  const named = rows.filter(({ names: [name = ''] }) => `${line} `.startsWith(`${name} `));
-  const lengthOf = ({ names: [name = ''] }: CommandRow): number => name.length;
+  const lengthOf = ({ names }: CommandRow): number =>
+    Math.max(0, ...names.map((name) => (`${line} `.startsWith(`${name} `) ? name.length : 0)));
+  const named = rows.filter((one) => lengthOf(one) > 0);
   const [row] = named.sort((one, other) => lengthOf(other) - lengthOf(one));
   if (row === undefined) throw new Error(`no command begins "${line}"`);
   const words = line.slice(lengthOf(row)).split(' ');
