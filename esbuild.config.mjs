@@ -29,6 +29,7 @@ const programs = {
   'geobooth-look': 'site/look.ts',
   'geobooth-postgres': 'site/data/postgres/agent/main.ts',
   'geobooth-keeper': 'site/data/postgres/keeper/main.ts',
+  'geobooth-drbd': 'site/data/drbd/keeper/main.ts',
   'geobooth-query': 'site/agent-queries/main.ts',
   'geobooth-forecast': 'site/simulation/main.ts',
   'geobooth-arbitrator': 'arbitrator/main.ts',
@@ -45,7 +46,7 @@ const commit = sourceCommit('.');
 const entryPoints = Object.entries(programs).map(([name, source]) => ({ in: source, out: name }));
 
 /** These programs can become a daemon. Without the option, V8 keeps up to 48 MB for garbage that it has not collected yet. */
-const daemons = ['boothd', 'booth', 'geobooth-site', 'geobooth-arbitrator'];
+const daemons = ['boothd', 'booth', 'geobooth-site', 'geobooth-arbitrator', 'geobooth-drbd'];
 const firstLineOf = (name) =>
   daemons.includes(name) ? '#!/usr/bin/env -S node --max-semi-space-size=1' : '#!/usr/bin/env node';
 

@@ -19,6 +19,7 @@ function newSeeds() {
     npmRun('sim', '--seeds', '60', '--theme', 'witness', ...options),
     npmRun('sim', '--seeds', '40', '--theme', 'postgres', ...options),
     npmRun('sim', '--seeds', '300', '--theme', 'postgres-recovery', ...options),
+    npmRun('sim', '--seeds', '300', '--theme', 'drbd', ...options),
     npmRun('sim', '--seeds', '150', '--theme', 'short-leases', ...options),
     npmRun('fuzz', '--seconds', '30', '--seed', seed),
     // Some of these files also have tests that need system packages, which `.ci/run` requires.

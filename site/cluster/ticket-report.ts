@@ -15,6 +15,7 @@ import {
   type Role,
 } from '../../core/cluster/scheduler/resource-state.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
+import { unwatchedDrbd } from '../../core/cluster/scheduler/ticket-loss/replication.ts';
 import type { Cib, HistoryEntry } from '../../core/cluster/cib/model.ts';
 import { clusterFlag, primitivesOf } from '../../core/cluster/cib/query.ts';
 import { isTrueWord } from '../../core/cluster/cib/value.ts';
@@ -120,6 +121,9 @@ export function ticketReport(
       ...(tied.length === 0 ? [untied(ticket)] : []),
       ...(state?.isStandby === true ? [standby(ticket, isForMove(state.attributes))] : []),
       ...tied.flatMap((one) => obstacleOf(snapshot.cib, one, heldOf(one))),
+      ...(isGranted
+        ? []
+        : unwatchedDrbd(snapshot.cib, ticket).map((one) => unchecked(ticket, one))),
       // Without the ticket it may be its loss-policy that leaves them alone.
       ...(isGranted ? unmanaged(snapshot.cib, resources) : []),
     ].slice(0, OBSTACLES_MAX),
@@ -246,6 +250,12 @@ const untied = (ticket: string): Obstacle => ({
   code: 'nothing-tied',
   message: 'no resource is tied to the ticket',
   next: `geo constraint ticket add ${ticket} RESOURCE`,
+});
+
+const unchecked = (ticket: string, resource: string): Obstacle => ({
+  code: 'copy-unchecked',
+  message: `a failover could lose acknowledged writes, because no fence-peer handler of geobooth records whether ${resource} is current; both sites need one`,
+  next: `geo drbd protect ${ticket} ${resource}`,
 });
 
 /** The move ends its standby itself: `unstandby` would start what the move has just stopped. */

@@ -27,6 +27,8 @@ export interface Plan {
   readonly isRoutine?: boolean;
   /** Its ticket runs a database, whose checker replaces the others. */
   readonly hasDatabase?: boolean;
+  /** That database is a service on DRBD. */
+  readonly hasDrbd?: boolean;
   /** The sites that have a connection pooler for that database. */
   readonly poolers?: readonly string[];
   /** The value of `failover-sites` at all members. A change of booth.conf drops it. */

@@ -9,6 +9,7 @@ import { assertions } from './checkers/assertions.ts';
 import { checkScene, violationLine, type CheckerKind, type Violation } from './checkers/checker.ts';
 import { runControlPlanes } from './control/control-plane.ts';
 import { keptDatabase } from './database/database.ts';
+import { keptDrbd } from './drbd/drbd.ts';
 import { drawPlan } from './draw-plan.ts';
 import { hand, startDaemon } from '../../site/simulation/engine/daemon.ts';
 import { createRing, runUntil, type Ring } from '../../site/simulation/engine/ring.ts';
@@ -89,7 +90,7 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
   const actors = (options.actors ?? []).map((make) => make(ring));
   for (const kind of [
     ...(plan.hasDatabase === true
-      ? [assertions, keptDatabase(ring)]
+      ? [assertions, plan.hasDrbd === true ? keptDrbd(ring) : keptDatabase(ring)]
       : (options.checkers ?? allCheckers)),
     ...actors,
   ]) {

@@ -1,6 +1,7 @@
 /** What a seed stands for: a plan drawn freely, or around a directed plan. */
 import { DATABASE_THEME, drawDatabasePlan } from './database/draw-database.ts';
 import { RECOVERY_THEME, drawRecoveryPlan } from './database/draw-recovery.ts';
+import { DRBD_THEME, drawDrbdPlan } from './drbd/draw-drbd.ts';
 import { drawPlan } from './draw-plan.ts';
 import { SHORT_LEASE_THEME, drawShortLeasePlan } from './draw-short-leases.ts';
 import { WITNESS_THEME, drawWitnessPlan } from './draw-witness.ts';
@@ -9,7 +10,7 @@ import { allScenarios, scenarioNamed } from './scenarios/all.ts';
 import { drawThemed } from './themes/draw-theme.ts';
 
 /** The themes that are not drawn around a directed plan. */
-export const FREE_THEMES = [WITNESS_THEME, DATABASE_THEME, RECOVERY_THEME, SHORT_LEASE_THEME];
+export const FREE_THEMES = [WITNESS_THEME, DATABASE_THEME, RECOVERY_THEME, DRBD_THEME, SHORT_LEASE_THEME];
 
 export interface ThemedSeed {
   readonly seed: number;
@@ -21,6 +22,7 @@ export interface ThemedSeed {
 export function planOfSeed({ seed, theme }: ThemedSeed): Plan {
   if (theme === DATABASE_THEME) return drawDatabasePlan(seed);
   if (theme === RECOVERY_THEME) return drawRecoveryPlan(seed);
+  if (theme === DRBD_THEME) return drawDrbdPlan(seed);
   if (theme === SHORT_LEASE_THEME) return drawShortLeasePlan(seed);
   if (theme === WITNESS_THEME) return drawWitnessPlan(seed);
   if (theme === null) return drawPlan(seed);

@@ -153,7 +153,7 @@ export function withFollowers(
 /** `listed`: all resources of the file. An order after any other resource stays as long as that resource does. */
 export function withOrders(
   root: XmlElement,
-  wanted: readonly WantedResource[],
+  wanted: readonly Pick<WantedResource, 'name' | 'after' | 'line'>[],
   listed: ReadonlySet<string>,
   findings: Findings,
 ): XmlElement {

@@ -8,7 +8,8 @@ export const apiLimits = {
   localConnectionsMax: 64,
   /** New HTTPS connections a second, of all clients: the handshake is the most expensive part. */
   handshakesPerSecondMax: 50,
-  handshakeMs: 5000,
+  /** Two busy virtual machines can need more than 5 s. */
+  handshakeMs: 15_000,
   headersMs: 5000,
   requestMs: 10_000,
   idleMs: 5000,

@@ -1,6 +1,8 @@
 /** Serves the keepers of this site: takes their reports, and tells them at once when the ring, another keeper or an operator has news. */
 import { createHash } from 'node:crypto';
 import { Check } from 'typebox/schema';
+import type { MemberId } from '../../base/address.ts';
+import type { Instant } from '../../base/instant.ts';
 import { parseJson } from '../../base/json.ts';
 import { copiesDocument } from '../../ring/member/copies-document.ts';
 import type { KeeperReport } from '../../ring/member/keeper-report.ts';
@@ -20,6 +22,8 @@ import type { Log, OwnReport } from '../../ring/member/ports.ts';
 import { siteAt } from '../../ring/member/serve-extended.ts';
 import { isUnseen, ticketIn, type SiteTicketReport } from '../../ring/report/member-report.ts';
 import { recentKeeperReport } from '../../ring/report/with-keeper.ts';
+import { servesAlone } from '../../ring/ticket/sole-holding.ts';
+import { stopsAt } from '../../ring/ticket/stop-in-time.ts';
 import { NO_FLOOR } from '../../ring/wire/floor.ts';
 import { isReplicaState } from '../../ring/wire/replica-states.ts';
 import {
@@ -139,6 +143,14 @@ const isForced = (
   nowMs < (forcedMove?.untilMs ?? -Infinity) ||
   (forcedLease !== undefined && forcedLease === state.lease?.since);
 
+const isWaived = (
+  { waivedLease, state: { sole, floor, lease } }: TicketSlot,
+  self: MemberId,
+): boolean =>
+  sole !== undefined ||
+  floor?.waivedFor === self ||
+  (waivedLease !== undefined && waivedLease === lease?.since);
+
 function keepReport(
   { member, clock, changes }: DeskWorld,
   slot: TicketSlot,
@@ -147,6 +159,7 @@ function keepReport(
   const at = clock.now();
   const before = recentKeeperReport(slot, at);
   slot.keeper = { report, at };
+  if (report.summary.database.role === 'primary') delete slot.waivedLease;
   slot.replicas.clear();
   for (const { site, state, lagBytes } of report.replicas) {
     const id = siteAt(member, site);
@@ -211,7 +224,7 @@ function viewOf(
     copies,
     sites,
     ...(floor === undefined || floor.value === NO_FLOOR ? {} : { floor: floor.value }),
-    isFloorWaived: sole !== undefined || floor?.waivedFor === self.id,
+    isFloorWaived: isWaived(slot, self.id),
     ...(isForced(slot, tray, moment.now) ? { isForced: true } : {}),
     takesFloor:
       sole === undefined &&
@@ -222,5 +235,13 @@ function viewOf(
   return {
     version: createHash('sha256').update(JSON.stringify(view)).digest('base64url'),
     ...view,
+    ...stopsIn(slot, moment.now),
   };
+}
+
+function stopsIn({ state }: TicketSlot, now: Instant): Pick<KeeperView, 'stopsInMs'> {
+  const { lease, commit, startUp } = state;
+  if (lease !== null && commit.wanted !== 'revoked')
+    return { stopsInMs: Math.max(0, stopsAt(lease) - now) };
+  return servesAlone(state) || (startUp !== null && commit.wanted === null) ? {} : { stopsInMs: 0 };
 }

@@ -92,7 +92,7 @@ groups:
           description: 'That site lacks writes, so it would not take over, and the newest data has one copy less. On any member, "geo status {{ $labels.ticket }}" says how far it is behind, and whether it is catching up.'
 
       - alert: DatabaseNeedsAttention
-        expr: max by (ring, state) (geobooth_findings{state=~"archive-failing|slot-keeps-wal|slot-not-synced|restart-pending|database-differs|keeper-failing|pooler-failing"}) > 0
+        expr: max by (ring, state) (geobooth_findings{state=~"archive-failing|slot-keeps-wal|slot-not-synced|restart-pending|database-differs|keeper-failing|pooler-failing|copy-unchecked"}) > 0
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -200,7 +200,7 @@ function noteAsking({ member, moment }: ClientCall, from: MemberId): void {
   peer.lastAskedEpochMs = moment.epochMs;
 }
 
-/** A site whose host differs can be elected, and then declines to run the service. A forced grant overrules that. */
+/** A site whose host differs, or whose copy is unconfirmed, can be elected, and then declines to run the service. A forced grant overrules that. */
 function overrulesKeeper(slot: TicketSlot | undefined, request: GrantOrRevoke): boolean {
   const { isImmediate, isWithoutQuorum = false } = request.options;
   if (slot === undefined || request.command !== 'grant' || !isImmediate || isWithoutQuorum)
@@ -208,9 +208,11 @@ function overrulesKeeper(slot: TicketSlot | undefined, request: GrantOrRevoke): 
   const { summary, obstacles = [] } = slot.keeper?.report ?? {};
   const { lease } = slot.state;
   // The reason for declining is the first obstacle.
-  if (lease === null || summary?.declines !== true || obstacles[0]?.code !== 'database-differs')
-    return false;
-  slot.forcedLease = lease.since;
+  const [{ code } = { code: '' }] = summary?.declines === true ? obstacles : [];
+  if (lease === null) return false;
+  if (code === 'database-differs') slot.forcedLease = lease.since;
+  else if (code === 'copy-unconfirmed') slot.waivedLease = lease.since;
+  else return false;
   return true;
 }
 

@@ -81,6 +81,12 @@ export const KeeperSummary = Type.Object({
   secretsEpochMs: Type.Optional(
     Type.Number({ description: 'when the secrets in force were made; 0: that is not known' }),
   ),
+  setUp: Type.Optional(
+    Type.String({
+      maxLength: 1000,
+      description: 'the command that adds another site; absent: geo KIND standby TICKET',
+    }),
+  ),
   note: Type.Optional(sealedText),
 });
 export type KeeperSummary = Static<typeof KeeperSummary>;

@@ -34,6 +34,11 @@ export const KeeperView = Type.Object({
   isFloorWaived: Type.Boolean(),
   /** An operator has forced the ticket to this site, although its host differs. Unlike a waiver, this accepts no loss of data. */
   isForced: Type.Optional(Type.Boolean()),
+  /**
+   * When the resources of this site begin to stop unless the lease is renewed; 0: they must not run. Absent: the daemon has just started,
+   * or the ticket is held without a quorum. It is no part of `version`.
+   */
+  stopsInMs: Type.Optional(Type.Number({ minimum: 0 })),
   /** False: a member is too old for a first floor, or the ticket is held without a quorum. */
   takesFloor: Type.Boolean(),
   /** In the order of `copies.sites`. */

@@ -40,6 +40,11 @@ const table: Partial<Readonly<Record<Obstacle['code'], Partial<ObstacleRule>>>> 
   'data-restored': { move: 'refused', pinsService: true },
   'record-unsupported': { move: 'refused' },
   'database-starting': { move: 'waits' },
+  'disk-failed': { move: 'refused' },
+  'copy-not-ready': { move: 'waits' },
+  'copy-unconfirmed': { move: 'refused' },
+  // The two disks are compared during a move, because both sites are alive.
+  'copy-unchecked': { move: 'allowed' },
   'resource-blocked': { pinsService: true },
   'ticket-standby': { pinsService: true },
   'revoked-in-cluster': { pinsService: true },

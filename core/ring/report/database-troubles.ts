@@ -4,7 +4,7 @@ export const databaseTroubles = {
   'data-missing': {
     severity: 'error',
     means:
-      'the data directory of a site is missing or unreadable, for example because its volume is not mounted',
+      'the data of a site is missing, unreadable or incomplete, for example because its volume is not mounted',
   },
   'data-foreign': {
     severity: 'error',
@@ -25,6 +25,24 @@ export const databaseTroubles = {
     severity: 'error',
     means:
       'the data at a site was restored from a backup: it is not started until an operator says what it is for',
+  },
+  'disk-failed': {
+    severity: 'error',
+    means: 'DRBD has lost the disk of a site, so the data has only one copy, or none',
+  },
+  'copy-not-ready': {
+    severity: 'warning',
+    means: 'the DRBD disk of a site is not connected to the holder, or is being resynchronised',
+  },
+  'copy-unconfirmed': {
+    severity: 'error',
+    means:
+      'the DRBD disk of a site may lack acknowledged writes: it is promoted only after it has met the other disk, or after a forced grant',
+  },
+  'copy-unchecked': {
+    severity: 'warning',
+    means:
+      'nothing records whether the DRBD disk of a site is current, so a failover could lose acknowledged writes',
   },
   'database-starting': {
     severity: 'notice',
@@ -47,7 +65,7 @@ export const databaseTroubles = {
   'database-misconfigured': {
     severity: 'error',
     means:
-      'the configuration files of a server do not load, or a setting prevents writes or replication',
+      'the configuration files of a server do not load, or a setting prevents writes or safe replication',
   },
   'database-differs': {
     severity: 'warning',

@@ -92,7 +92,7 @@ export function withExport(found: Finding, { ticket, ring, holder }: SiteFacts):
   const byHand =
     keeper === undefined
       ? `to print the commands that create the resources of another site, run on ${model.address}: geo resource config --output-format cmd`
-      : `run there: geo ${kindOf(keeper.database)} standby ${ticket.ticket}`;
+      : `run there: ${keeper.setUp ?? `geo ${kindOf(keeper.database)} standby ${ticket.ticket}`}`;
   const message = `${found.message}; apply your ring file, or ${byHand}`;
   return finding(found.code, found.member ?? null, message);
 }

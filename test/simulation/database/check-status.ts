@@ -3,10 +3,10 @@ import { ringDocument } from '../../../core/ring/report/ring-snapshot.ts';
 import { readiness } from '../../../core/ring/view/explain.ts';
 import type { Readiness } from '../../../core/ring/view/explanation.ts';
 import type { Host } from '../../../site/simulation/engine/host.ts';
+import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import type { CheckScene } from '../checkers/checker.ts';
 import { reportsOf } from '../control/control-plane.ts';
 import { momentAt } from '../control/own-report.ts';
-import type { DatabaseWorld } from './server.ts';
 
 const UNTRUE_MS = 30_000;
 const ASK_EVERY_MS = 5000;
@@ -21,8 +21,15 @@ const isGreen = ({ level, verdict }: Status): boolean =>
 const saysUp = ({ level, verdict }: Status): boolean =>
   level !== 'unknown' && verdict?.state === 'up' && verdict.text.startsWith('up at');
 
-/** Returns the function to call regularly. `servedMs`: when the last of the ways to the database has carried a commit. */
-export function checkStatus({ ring, ledger }: DatabaseWorld, scene: CheckScene) {
+/**
+ * Returns the function to call regularly. `servedMs`: when the last of the ways to the database has carried a commit. `partly` says what
+ * has failed if only that time is old.
+ */
+export function checkStatus(
+  { ring, ledger }: { ring: Ring; ledger: { book: { acknowledgedMs: number } } },
+  scene: CheckScene,
+  partly = 'through a pooler',
+) {
   /** By member: since when all of its answers have been untrue. */
   const untrueSinceMs = new Map<Host, number>();
   let [askedMs, outageMs] = [0, 0];
@@ -42,7 +49,7 @@ export function checkStatus({ ring, ledger }: DatabaseWorld, scene: CheckScene) 
     untrueSinceMs.set(host, sinceMs);
     if (scene.nowMs() - sinceMs >= UNTRUE_MS)
       scene.report(
-        `commits${isDown ? '' : ' through a pooler'} have failed for 30 s, but ${host.name} says: ${status.verdict?.text ?? ''}`,
+        `commits${isDown ? '' : ` ${partly}`} have failed for 30 s, but ${host.name} says: ${status.verdict?.text ?? ''}`,
       );
   };
   return (servedMs: number): void => {

@@ -12,7 +12,7 @@ import type { SimulatedKeeper } from './keeper.ts';
 import type { DatabaseSite, DatabaseWorld } from './server.ts';
 
 export type AskDaemon = (
-  site: DatabaseSite,
+  site: Pick<DatabaseSite, 'name'>,
   request: RequestContent | { command: 'keeper'; text: string },
   done: (answer: ClientAnswer | null) => void,
 ) => void;
@@ -24,7 +24,7 @@ export const isWorking = ({ isAlive, isHung }: SimulatedKeeper): boolean => isAl
 
 /** Calls `done` once: with the first value, or with `late` when the time has run out. */
 export function once<T>(
-  { ring: { time } }: DatabaseWorld,
+  { ring: { time } }: Pick<DatabaseWorld, 'ring'>,
   done: (value: T) => void,
   late: NoInfer<T>,
   limitMs = ANSWER_MS,
@@ -38,7 +38,7 @@ export function once<T>(
   return finish;
 }
 
-export function daemonAsker(world: DatabaseWorld): AskDaemon {
+export function daemonAsker(world: Pick<DatabaseWorld, 'ring' | 'ticket'>): AskDaemon {
   const { ring, ticket } = world;
   const open = new Map<number, (answer: ClientAnswer | null) => void>();
   const clients = createClients(ring, ({ connection, answer }) => {

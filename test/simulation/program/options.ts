@@ -87,7 +87,8 @@ Options:
                    of the theme, and no directed plans. Themes and directed plans
                    have the same names.
                    The theme "witness" has freely drawn rings with a witness;
-                   "postgres" and "postgres-recovery" run a database
+                   "postgres" and "postgres-recovery" run a database, and "drbd" a
+                   service on DRBD
   --plan NAME      one directed plan; with FILE.json, one that was kept
   --trace          with every event: true time, member, ticket, state and term,
                    what happened and why

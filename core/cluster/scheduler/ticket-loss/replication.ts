@@ -103,8 +103,25 @@ export function unreplicatedData(cib: Cib, ticket: string): { readonly unreplica
   if (found === undefined) return {};
   // The first line of status ends before "; fix that".
   return {
-    unreplicated: `${found.resource} replicates nothing between sites, because ${found.cause ?? ''}; fix that with a volume that all sites share, or with "geo postgres" for PostgreSQL; if the data gets there in another way, or is not needed, ${found.override}`,
+    unreplicated: `${found.resource} replicates nothing between sites, because ${found.cause ?? ''}; fix that with DRBD or a volume that all sites share, or with "geo postgres" for PostgreSQL; if the data gets there in another way, or is not needed, ${found.override}`,
   };
+}
+
+/**
+ * LINBIT's agent replicates between sites, but promotes a disk that has missed writes. Returns the names of those DRBD resources of the
+ * ticket that no keeper watches.
+ */
+export function unwatchedDrbd(cib: Cib, ticket: string): readonly string[] {
+  const all = gatedResources(cib, ticket).flat();
+  const resourcesOf = (provider: string, parameter: string): readonly string[] =>
+    all
+      .filter(({ primitive }) => primitive.provider === provider && primitive.type === 'drbd')
+      .filter((one) => parseBoolean(metaOf(cib, one, ASSUME_META) ?? '') !== true)
+      .map((one) => parametersOfMember(one).get(parameter) ?? '');
+  const watched = resourcesOf('geobooth', 'resource');
+  return [...new Set(resourcesOf('linbit', 'drbd_resource'))].filter(
+    (one) => !watched.includes(one),
+  );
 }
 
 /** For the commands that create such resources. */

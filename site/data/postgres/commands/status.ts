@@ -1,66 +1,14 @@
 /** Runs `geo postgres status TICKET`, which works on every member. */
-import { problem } from '../../../../core/base/problem.ts';
-import { exitCode, type ExitCode } from '../../../../core/client/exit-code.ts';
-import { unknownTicket } from '../../../../core/ring/config/unknown-ticket.ts';
-import { databaseTroubles } from '../../../../core/ring/report/database-troubles.ts';
-import { databaseTable } from '../../../../core/ring/view/database-table.ts';
-import { misusedBecause, type Call } from '../../../../core/cli/terminal/command.ts';
-import {
-  printable,
-  printJson,
-  tellErrors,
-  type Terminal,
-} from '../../../../core/cli/terminal/terminal.ts';
-import { ringReadiness } from '../../../../core/cli/geo/ring-queries/ring-from-http.ts';
-import { tableOf } from '../../../../core/cli/geo/status/status-table.ts';
+import type { Call } from '../../../../core/cli/terminal/command.ts';
+import type { Terminal } from '../../../../core/cli/terminal/terminal.ts';
+import type { ExitCode } from '../../../../core/client/exit-code.ts';
+import { showStatus } from '../../common/status.ts';
 import { detailsOf } from '../documents/details.ts';
 
-export async function postgresStatus(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const [ticket, surplus] = call.words;
-  if (ticket === undefined || surplus !== undefined)
-    return misusedBecause(call, terminal, 'name one ticket');
-  const ring = await ringReadiness(call);
-  if (!ring.ok) return tellErrors(terminal, [ring.error].flat());
-  const { tickets } = ring.value;
-  const found = tickets.find((one) => one.ticket === ticket);
-  if (found === undefined)
-    return tellErrors(terminal, [
-      unknownTicket(
-        ticket,
-        tickets.map((one) => one.ticket),
-      ),
-    ]);
-  const { databases: sites, level, holder, verdict, summary } = found;
-  if (sites === undefined)
-    return tellErrors(terminal, [
-      problem(
-        'keeper-silent',
-        `no site reports a PostgreSQL server for ticket "${ticket}"; see "geo status ${ticket}", or set one up: geo postgres primary ${ticket}`,
-      ),
-    ]);
-  const findings = ring.value.findings.filter(
-    (one) =>
-      one.ticket === ticket &&
-      (Object.hasOwn(databaseTroubles, one.state) || one.state.startsWith('copy-')),
-  );
-  const lines = findings.map(
-    ({ member, message, next }) =>
-      `${member ?? ticket}: ${message.replace(`${ticket}: `, '')}${next === null ? '' : `; run: ${next}`}\n`,
-  );
-  // The keepers of older releases send no details.
-  const { heads, rows } = databaseTable(sites.map((one) => ({ ...one, details: detailsOf(one) })));
-  if (call.format === 'json') printJson(terminal, { ticket, level, holder, sites, findings });
-  else
-    terminal.out(
-      printable(
-        [
-          level === 'protected' ? '' : `${ticket}: ${verdict?.text ?? summary}\n`,
-          tableOf(heads, rows),
-          lines.join(''),
-        ]
-          .filter(Boolean)
-          .join('\n'),
-      ),
-    );
-  return exitCode.success;
-}
+export const postgresStatus = (call: Call, terminal: Terminal): Promise<ExitCode> =>
+  showStatus(call, terminal, {
+    name: 'postgres',
+    what: 'a PostgreSQL server',
+    setUp: (ticket) => `geo postgres primary ${ticket}`,
+    detailsOf,
+  });

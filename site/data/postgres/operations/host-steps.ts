@@ -11,7 +11,8 @@ import { PostgresFailure } from '../server/failure.ts';
 import { memberAt, type OperationContext } from '../../../../core/operations/context.ts';
 import type { Step } from '../../../../core/operations/plan.ts';
 import type { Operation } from '../../../../core/operations/runner.ts';
-import { databaseOperation, openDatabase, type Database, type DatabasePlan } from './database.ts';
+import { databaseOperation, openDatabase, type Database } from './database.ts';
+import type { DatabasePlan } from '../../common/outcome.ts';
 
 /** The database, while an operation works on the server of this host. */
 export interface LocalDatabase extends Database {

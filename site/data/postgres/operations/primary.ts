@@ -4,8 +4,7 @@ import { dirname } from 'node:path';
 import type { PostgresOffer, SharedSecret } from '../../../../core/api/postgres-offer.ts';
 import { bytesOfSize } from '../../../../core/base/byte-size.ts';
 import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
-import { changeTicket } from '../../../../core/client/change-ticket.ts';
-import { exitCode } from '../../../../core/client/exit-code.ts';
+import { requestOwnTicket } from '../../common/own-site.ts';
 import { SENDERS_MIN } from '../server/configuration.ts';
 import { type PostgresRecord, writeRecord } from '../server/record.ts';
 import { STANDBY_SIGNAL, configured, hasFile, postmasterOf, waitFor } from '../server/server.ts';
@@ -150,7 +149,7 @@ async function setUpSteps(
     starter: left?.starter ?? starterOf(server),
   };
   const start = promoteStep(database, server);
-  const revoke = (): Promise<void> => requestOwnTicket(database, 'revoke');
+  const revoke = async (): Promise<void> => void must(await requestOwnTicket(database, 'revoke'));
   return [
     ...resumption,
     { ...grantStep(database), ...(database.copies.holder === null ? { undo: revoke } : {}) },
@@ -209,25 +208,13 @@ const markStep = (database: LocalDatabase, server: FoundServer): HostStep => ({
   },
 });
 
-async function requestOwnTicket(
-  { ring, ticket, context }: LocalDatabase,
-  change: 'grant' | 'revoke',
-): Promise<void> {
-  const wait = { isImmediate: false, isWaiting: true, isWaitingForCommit: false };
-  const asked = { change, ticket, site: null, wait, requestTimeoutMs: context.requestTimeoutMs };
-  const { exit, comment } = must(
-    await changeTicket(asked, ring, (_, leftMs) => context.waitFor(`the ${change}`, leftMs)),
-  );
-  if (exit !== exitCode.success) throw new PostgresFailure(comment);
-}
-
 function grantStep(database: LocalDatabase): HostStep {
   const { ticket, copies } = database;
   const isGranted = async (): Promise<boolean> => must(await readCopies(database)).isGranted;
   return {
     what: `grant ticket "${ticket}" to this site`,
     run: async (signal) => {
-      if (copies.holder === null) await requestOwnTicket(database, 'grant');
+      if (copies.holder === null) must(await requestOwnTicket(database, 'grant'));
       if (!(await waitFor(isGranted, WAIT_MS, 200, signal)))
         throw new PostgresFailure(`the grant is still pending; see "geo status ${ticket}"`);
     },

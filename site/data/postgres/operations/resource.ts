@@ -8,19 +8,15 @@ import { agentFacts } from '../../../../core/client/cluster/agent-catalog.ts';
 import { openCluster, type CibSource } from '../../../../core/client/cluster/cib-source.ts';
 import { cleanUp } from '../../../../core/client/cluster/clean-up.ts';
 import { editCib, type Change } from '../../../../core/client/cluster/edit-cib.ts';
-import { ownNodeName } from '../../../../core/client/cluster/own-node.ts';
 import { createTiedResource } from '../../../../core/client/cluster/tied-resource.ts';
 import { troublesAfter } from '../../../../core/client/cluster/troubles-after.ts';
 import { untilIdle } from '../../../../core/client/cluster/wait-until-idle.ts';
 import { deleteResources } from '../../../../core/cluster/cib/edit/delete-resource.ts';
 import { findResource } from '../../../../core/cluster/cib/edit/document.ts';
-import {
-  addLocationRule,
-  parseLocated,
-} from '../../../../core/cluster/cib/edit/location-constraint.ts';
 import { disableResources, enableResources } from '../../../../core/cluster/cib/edit/meta.ts';
 import { updateResource } from '../../../../core/cluster/cib/edit/update-resource.ts';
 import { attribute, descendantsNamed } from '../../../../core/cluster/xml/element.ts';
+import { onlyOnThisNode } from '../../common/own-site.ts';
 import { must } from './database.ts';
 import type { FoundServer } from './find-server.ts';
 import type { HostStep, LocalDatabase } from './host-steps.ts';
@@ -81,30 +77,11 @@ export async function createResource(
   );
   await edit(database, (root, isPacemaker) => {
     const created = create(root, isPacemaker);
-    const adapt = isPacemaker ? onlyOnThisNode : allowSlowStops;
-    const adapted = created.ok ? adapt(database)(created.value.root, isPacemaker) : created;
+    const adapt = isPacemaker ? onlyOnThisNode(cloneId(database)) : allowSlowStops(database);
+    const adapted = created.ok ? adapt(created.value.root, isPacemaker) : created;
     return adapted.ok && isPacemaker ? retryFailures(database)(adapted.value.root, true) : adapted;
   });
 }
-
-const onlyOnThisNode =
-  (database: LocalDatabase): Change =>
-  (root) =>
-    addLocationRule(
-      root,
-      {
-        located: parseLocated(cloneId(database)),
-        options: new Map([['score', '-INFINITY']]),
-        expression: {
-          kind: 'attribute',
-          attribute: '#uname',
-          operation: 'ne',
-          value: ownNodeName(),
-          type: null,
-        },
-      },
-      false,
-    );
 
 const withOptions =
   (meta: Readonly<Record<string, string>>, timeouts: Readonly<Record<string, string>> = {}) =>

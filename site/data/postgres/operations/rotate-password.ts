@@ -3,13 +3,8 @@ import { readCopies } from '../../../../core/client/ask-copies.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import type { DataOperations } from '../../../../core/operations/data-kind.ts';
 import { nestedPorts, runOperation, type Operation } from '../../../../core/operations/runner.ts';
-import {
-  databaseOperation,
-  explainOutcome,
-  openDatabase,
-  type Database,
-  type DatabasePlan,
-} from './database.ts';
+import { databaseOperation, openDatabase, type Database } from './database.ts';
+import { explainOutcome, type DatabasePlan } from '../../common/outcome.ts';
 import { keepersOf, type Keepers } from './keepers.ts';
 import {
   planRotation,

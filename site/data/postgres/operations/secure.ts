@@ -13,7 +13,8 @@ import type { AccessPolicy, AccessWish } from '../documents/access.ts';
 import type { KeeperNote } from '../documents/notes.ts';
 import { poolerName, type Pooler } from '../documents/poolers.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
-import { databaseOperation, explainOutcome, type DatabasePlan } from './database.ts';
+import { databaseOperation } from './database.ts';
+import { explainOutcome, type DatabasePlan } from '../../common/outcome.ts';
 import { keepersOf, type Keepers, type OpenKeepers } from './keepers.ts';
 import { requireScram } from './poolers.ts';
 

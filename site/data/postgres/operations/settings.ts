@@ -7,7 +7,8 @@ import { limitNames } from '../server/control-file.ts';
 import type { SettingChanges } from '../server/replication-settings.ts';
 import { PostgresFailure, problemsIn } from '../server/failure.ts';
 import type { Operation } from '../../../../core/operations/runner.ts';
-import { databaseOperation, type DatabasePlan } from './database.ts';
+import { databaseOperation } from './database.ts';
+import type { DatabasePlan } from '../../common/outcome.ts';
 import { accepted, UnknownOutcome, type Keepers, type OpenKeepers } from './keepers.ts';
 import {
   planRestart,

@@ -1,6 +1,7 @@
 /** The one kind of error that the code for PostgreSQL throws on purpose. Its problems are meant for the operator. */
 import type { Code } from '../../../../core/base/codes.ts';
 import { problem, type Problem } from '../../../../core/base/problem.ts';
+import { reasonOf } from '../../common/reason.ts';
 
 export class PostgresFailure extends Error {
   readonly problems: readonly Problem[];
@@ -12,8 +13,7 @@ export class PostgresFailure extends Error {
   }
 }
 
-export const reasonOf = (thrown: unknown): string =>
-  thrown instanceof Error ? thrown.message : String(thrown);
+export { reasonOf };
 
 export const problemsIn = (thrown: unknown): readonly Problem[] =>
   (thrown instanceof PostgresFailure ? thrown : new PostgresFailure(reasonOf(thrown))).problems;

@@ -84,7 +84,7 @@ test('a client that does not start the TLS handshake is disconnected', async () 
   assert(listening.ok, 'it listens');
   onTestFinished(listening.value.close);
   expect(await text(connect(port, host))).toBe('');
-});
+}, 60_000);
 
 test('rejected clients that keep their connections open do not exhaust the connection limit', async () => {
   const folder = await newFolder();

@@ -1,0 +1,112 @@
+/** What the keeper reports to the daemon of its site, for `geo status` and for the other keeper. */
+import { spanText } from '../../../../core/base/span.ts';
+import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+import type { Obstacle } from '../../../../core/ring/report/member-report.ts';
+import type { KeeperFacts, KeeperMemory } from './facts.ts';
+import { failedDisk, progressText } from './refusal.ts';
+import { isRefused, needsOperator } from './repair.ts';
+import type { KeeperNote } from './ring-record.ts';
+import { isPeerCurrent, type DrbdState } from './state.ts';
+
+/** Storing a mark takes less. */
+const SUSPENDED_MS = 2000;
+const STALLED_MS = 20_000;
+
+export function describe(
+  memory: KeeperMemory,
+  facts: KeeperFacts,
+  refusal: Obstacle | null,
+): KeeperReport {
+  const { drbd, ticket, resource, version } = facts;
+  const isUnusable = needsOperator(memory.repair, facts);
+  const outage = outageOf(memory, facts);
+  const note: KeeperNote = {
+    serves: drbd?.isPrimary === true && drbd.disk === 'UpToDate',
+    isCurrent: drbd?.link === 'connected' && drbd.disk === 'UpToDate',
+    isRefused: isRefused(memory.repair),
+    isProven: facts.isProven,
+  };
+  const role = drbd === null ? 'stopped' : drbd.isPrimary ? 'primary' : 'standby';
+  const hindrance = isUnusable ? splitBrain(resource) : (refusal ?? disconnection(facts));
+  return {
+    resource: facts.id,
+    summary: {
+      database: { kind: 'drbd', role, version, details: detailsOf(resource, drbd) },
+      declines: refusal !== null,
+      takeoverMs: 0,
+      setUp: `geo drbd protect ${ticket} ${resource}`,
+      note: JSON.stringify(note),
+    },
+    ...(outage === null ? {} : { outage }),
+    obstacles: [...(hindrance === null ? [] : [hindrance]), ...unchecked(facts)],
+    warnings: warningsOf(facts),
+    replicas: replicasOf(facts, isUnusable),
+  };
+}
+
+function outageOf({ waiting }: KeeperMemory, { drbd, nowMs, ring }: KeeperFacts): string | null {
+  if (drbd?.isPrimary !== true) return null;
+  if (!drbd.hasData) return 'has no disk that is up to date';
+  const waitedMs = nowMs - (waiting?.sinceMs ?? nowMs);
+  if (drbd.suspension === null)
+    return waitedMs < STALLED_MS
+      ? null
+      : `has finished no request for over ${spanText(STALLED_MS)}, so a disk may be stalled`;
+  if (waitedMs < SUSPENDED_MS) return null;
+  return drbd.suspension === 'fencing'
+    ? `has suspended all writes until a quorum has stored that ${ring?.others[0]?.address ?? 'its peer'} is behind`
+    : `has suspended all writes (DRBD names the reason "${drbd.suspension}")`;
+}
+
+const splitBrain = (resource: string): Obstacle => ({
+  code: 'copy-unusable',
+  message: `DRBD refuses to connect ${resource}, usually because both disks have writes of their own ("dmesg" has the reason); this site may have writes that the holder lacks, so save them before you replace its data`,
+});
+
+/** If the holder is lost or cannot serve, a standby is needed most, and is never connected. */
+const disconnection = ({ drbd, ring, resource }: KeeperFacts): Obstacle | null =>
+  drbd?.link !== 'connected' && ring?.otherHolder?.note?.serves === true
+    ? { code: 'copy-not-ready', message: `${resource} is not connected to the holder` }
+    : null;
+
+function unchecked({ ring, ticket, resource }: KeeperFacts): readonly Obstacle[] {
+  if (ring?.otherHolder?.hasNoKeeper !== true) return [];
+  const { address } = ring.otherHolder;
+  const message = `${address} does not record whether ${resource} is current here; run there: geo drbd protect ${ticket} ${resource}`;
+  return [{ code: 'copy-unchecked', message }];
+}
+
+function warningsOf(facts: KeeperFacts): Obstacle[] {
+  const { drbd, misconfiguration, failures, ticket, resource } = facts;
+  const warnings = failures.map((message): Obstacle => ({ code: 'keeper-failing', message }));
+  if (misconfiguration !== null)
+    warnings.push({
+      code: 'database-misconfigured',
+      message: `${resource} can acknowledge writes that the other site lacks: ${misconfiguration}`,
+      next: `geo drbd protect ${ticket} ${resource}`,
+    });
+  if (drbd?.isPrimary === true && drbd.hasData && drbd.disk === 'Diskless')
+    warnings.push(failedDisk(facts, ', so the service depends on the disk of the other site'));
+  return warnings;
+}
+
+function replicasOf({ drbd, ring }: KeeperFacts, isUnusable: boolean): KeeperReport['replicas'] {
+  if (ring === null || drbd === null) return [];
+  if (isUnusable) return [{ site: ring.self.address, state: 'unusable', lagBytes: null }];
+  if (ring.token === null) return [];
+  const isResyncing = drbd.link === 'connected' && drbd.peerDisk !== 'Diskless';
+  const state = isPeerCurrent(drbd) ? 'sync' : isResyncing ? 'catching-up' : 'absent';
+  const lagBytes = state === 'sync' ? 0 : drbd.outOfSyncBytes || null;
+  return ring.others.map(({ address }) => ({ site: address, state, lagBytes }));
+}
+
+const LINKS = { alone: 'StandAlone', waiting: 'Connecting', connected: 'Connected' } as const;
+
+function detailsOf(resource: string, drbd: DrbdState | null): { label: string; text: string }[] {
+  const isResyncing = drbd?.disk === 'Inconsistent' && drbd.hasData;
+  return Object.entries({
+    Resource: resource,
+    Disk: isResyncing ? `Inconsistent, ${progressText(drbd)}` : (drbd?.disk ?? '-'),
+    Link: drbd === null ? '-' : LINKS[drbd.link],
+  }).map(([label, text]) => ({ label, text }));
+}

@@ -1,0 +1,83 @@
+/** What a keeper observes in each round, and what it remembers between rounds. */
+import type { RingRecord } from './ring-record.ts';
+import type { DrbdState } from './state.ts';
+
+/** What the keeper knows of its disk beyond what DRBD says. It outlives the keeper. */
+export interface DiskHistory {
+  /**
+   * Since the two disks were last in sync, this site has written only what the ring's record covers. A forced grant ends that. It is
+   * kept on disk, and is false at first.
+   */
+  readonly isProven: boolean;
+  /** The keeper itself has detached the disk while it was up to date, so it has not failed unnoticed. A boot forgets this. */
+  readonly isIntact: boolean;
+}
+
+export interface KeeperFacts extends DiskHistory {
+  /** Since the boot. */
+  readonly nowMs: number;
+  readonly ticket: string;
+  /** The names of the resource in the cluster, and in DRBD. */
+  readonly id: string;
+  readonly resource: string;
+  readonly version: string;
+  /** What the cluster wants. */
+  readonly phase: 'standby' | 'promote' | 'promoted';
+  /** null: the resource is down. */
+  readonly drbd: DrbdState | null;
+  /** null: the daemon does not answer. */
+  readonly ring: RingRecord | null;
+  /** A fence-peer handler has begun to wait before `drbd` was observed. */
+  readonly isFenceAsked: boolean;
+  /** Why DRBD could acknowledge writes that the peer lacks, without asking first; null: its settings are safe. */
+  readonly misconfiguration: string | null;
+  /** An operator has asked to replace the data of this site. */
+  readonly isReplacing: boolean;
+  /** A repair is still running. */
+  readonly isRepairing: boolean;
+  /** Why the last attempt to attach the disk has failed. */
+  readonly attachFailure: string | null;
+  /** What else has failed in the last round. */
+  readonly failures: readonly string[];
+}
+
+export interface RepairMemory {
+  /** When the link or the disk may be tried next; null: it needs no repair. */
+  readonly connectAtMs: number | null;
+  readonly attachAtMs: number | null;
+  /** How often the keeper has let DRBD connect since it was last connected, and how often it has offered to discard its data. */
+  readonly connects: number;
+  readonly discards: number;
+  /** How often DRBD has given up after that. */
+  readonly refusals: number;
+  readonly attaches: number;
+  readonly attachedMs: number;
+}
+
+export interface KeeperMemory {
+  /** The sites whose marks a quorum has confirmed under `token`, and that the keeper has not asked to clear since. */
+  readonly marked: readonly string[];
+  readonly token: number | null;
+  /** When the resources begin to stop, as the daemon has last said; null: there is no such time. */
+  readonly stopsAtMs: number | null;
+  /** Since when writes have waited, and DRBD's counter at that time. */
+  readonly waiting: { readonly sinceMs: number; readonly counter: number | null } | null;
+  readonly repair: RepairMemory;
+}
+
+/** `stopsAtMs`: what the last keeper has known. */
+export const newMemory = (stopsAtMs: number | null): KeeperMemory => ({
+  marked: [],
+  token: null,
+  stopsAtMs,
+  waiting: null,
+  repair: {
+    connectAtMs: null,
+    attachAtMs: null,
+    connects: 0,
+    discards: 0,
+    refusals: 0,
+    attaches: 0,
+    attachedMs: 0,
+  },
+});

@@ -1,0 +1,62 @@
+/** Decides whether the service may run with the data of this site. */
+import type { Obstacle } from '../../../../core/ring/report/member-report.ts';
+import type { KeeperFacts } from './facts.ts';
+import { floorWithout } from './ring-record.ts';
+import { isInSync, type DrbdState } from './state.ts';
+
+export function progressText({ sizeBytes, outOfSyncBytes }: DrbdState): string {
+  const share = sizeBytes === 0 ? 0 : 1 - outOfSyncBytes / sizeBytes;
+  return `${String(Math.min(99, Math.max(0, Math.floor(100 * share))))} % in sync`;
+}
+
+export function failedDisk({ resource, attachFailure }: KeeperFacts, effect: string): Obstacle {
+  const why = attachFailure === null ? '' : ` (${attachFailure})`;
+  return {
+    code: 'disk-failed',
+    message: `DRBD has lost the disk of ${resource} at this site${why}${effect}; repair or replace it, and the keeper attaches it again; a new disk first needs "drbdadm create-md ${resource}"`,
+  };
+}
+
+/** null: it may. */
+export function refusalOf(facts: KeeperFacts): Obstacle | null {
+  const { drbd, resource, ring } = facts;
+  if (drbd === null)
+    return { code: 'data-missing', message: `the DRBD resource ${resource} is down` };
+  if (drbd.isPrimary)
+    return drbd.hasData ? null : failedDisk(facts, ', and cannot use that of the other site');
+  if (drbd.disk === 'Diskless') return failedDisk(facts, '');
+  if (drbd.disk === 'Inconsistent') return incomplete(drbd, resource);
+  const doubt = isInSync(drbd) || ring?.isForced === true ? null : doubtAbout(drbd, facts);
+  if (doubt === null) return null;
+  return ring?.otherHolder?.note?.serves === true
+    ? { code: 'copy-not-ready', message: `${resource} has not caught up with the holder yet` }
+    : {
+        code: 'copy-unconfirmed',
+        message: `${resource} may lack acknowledged writes, because ${doubt}; bring back the other site and the link of DRBD, or accept that loss with a forced grant`,
+      };
+}
+
+function incomplete(drbd: DrbdState, resource: string): Obstacle {
+  if (drbd.hasData)
+    return {
+      code: 'copy-not-ready',
+      message: `${resource} is being resynchronised, and is ${progressText(drbd)}`,
+    };
+  return {
+    code: 'data-missing',
+    message: `the disk of ${resource} is inconsistent, and is not connected to one that is up to date; bring back the other site, or if both disks are new, run at one site "drbdadm primary --force ${resource}"`,
+  };
+}
+
+/** DRBD asks no handler when a disk fails, and that disk may come back later with its old data. */
+function doubtAbout(drbd: DrbdState, { ring, isIntact }: KeeperFacts): string | null {
+  if (drbd.disk === 'Outdated') return 'DRBD has marked it as outdated';
+  if (drbd.disk === 'Consistent' && !isIntact)
+    return 'it has not met the other disk since it was attached';
+  if (ring === null) return null;
+  if (ring.floor === floorWithout(ring.self.address))
+    return 'the service has run on after this disk had failed';
+  return ring.floor === null && ring.takesFloor && drbd.peerDisk === null
+    ? 'the ring has never seen it together with the other disk'
+    : null;
+}

@@ -1,0 +1,100 @@
+/** Decides when to connect DRBD again, when to attach a disk again, and which side of a split brain gives way. */
+import type { KeeperFacts, RepairMemory } from './facts.ts';
+import type { DrbdState } from './state.ts';
+
+export type Repair = 'connect' | 'connect-and-discard' | 'attach';
+
+/** Another agent may be about to do the same. */
+const FIRST_PAUSE_MS = 4000;
+const CONNECT_PAUSE_MS = 15_000;
+/** Each attempt in a split brain calls the user's handlers, which often send mail. */
+const HOPELESS_PAUSE_MS = 600_000;
+/** The pause for a disk that keeps failing doubles up to this. */
+const ATTACH_PAUSE_MS = 128_000;
+const DISCARDS_MAX = 4;
+
+/**
+ * Only a holder acknowledges writes, and it has all those of earlier holders unless it was forced. So what a site that is behind has
+ * beyond that was never acknowledged.
+ */
+function isDispensable({ ring, drbd, isProven, isReplacing }: KeeperFacts): boolean {
+  const holder = ring?.otherHolder?.note;
+  if (holder?.serves !== true || drbd?.isPrimary !== false) return false;
+  return isReplacing || (isProven && holder.isProven && ring?.self.isBehind === true);
+}
+
+export const isRefused = ({ refusals }: RepairMemory): boolean => refusals >= 2;
+
+const mayDiscard = (memory: RepairMemory, facts: KeeperFacts): boolean =>
+  isDispensable(facts) && (facts.isReplacing || memory.discards < DISCARDS_MAX);
+
+/** The two copies differ, and only an operator can say which one counts. */
+export const needsOperator = (memory: RepairMemory, facts: KeeperFacts): boolean =>
+  facts.drbd?.link !== 'connected' &&
+  facts.ring?.otherHolder?.note?.serves === true &&
+  (isRefused(memory) || facts.ring.otherHolder.note.isRefused) &&
+  !mayDiscard(memory, facts);
+
+interface RepairStep {
+  readonly memory: RepairMemory;
+  readonly repair: Repair | null;
+}
+
+/** `isDoomed`: the service must not run here. Such a primary is demoted first. */
+export function stepRepair(
+  before: RepairMemory,
+  facts: KeeperFacts,
+  isDoomed: boolean,
+): RepairStep {
+  const { drbd, isRepairing } = facts;
+  if (drbd === null || isRepairing || (drbd.isPrimary && isDoomed))
+    return { memory: before, repair: null };
+  const attach = stepAttach(before, drbd, facts.nowMs);
+  return attach.repair === null ? stepConnect(attach.memory, drbd, facts) : attach;
+}
+
+function stepAttach(memory: RepairMemory, { disk }: DrbdState, nowMs: number): RepairStep {
+  if (disk !== 'Diskless') return { memory: { ...memory, attachAtMs: null }, repair: null };
+  const attaches = nowMs - memory.attachedMs > 2 * ATTACH_PAUSE_MS ? 0 : memory.attaches;
+  const attachAtMs =
+    memory.attachAtMs ?? nowMs + Math.min(FIRST_PAUSE_MS * 2 ** attaches, ATTACH_PAUSE_MS);
+  return nowMs < attachAtMs
+    ? { memory: { ...memory, attachAtMs }, repair: null }
+    : {
+        memory: { ...memory, attachAtMs: null, attaches: attaches + 1, attachedMs: nowMs },
+        repair: 'attach',
+      };
+}
+
+function pauseMs(memory: RepairMemory, facts: KeeperFacts): number {
+  if (needsOperator(memory, facts)) return HOPELESS_PAUSE_MS;
+  // The holder needs its own pause before it answers.
+  if (facts.drbd?.link === 'waiting') return 2 * CONNECT_PAUSE_MS;
+  return isRefused(memory) ? CONNECT_PAUSE_MS : FIRST_PAUSE_MS;
+}
+
+function stepConnect(before: RepairMemory, { link }: DrbdState, facts: KeeperFacts): RepairStep {
+  const { nowMs, ring } = facts;
+  if (link === 'connected') {
+    const memory = { ...before, connectAtMs: null, connects: 0, discards: 0, refusals: 0 };
+    return { memory, repair: null };
+  }
+  const memory = link === 'alone' ? { ...before, refusals: before.connects } : before;
+  const discards = mayDiscard(memory, facts);
+  // In a split brain, DRBD may give up at only one side. It also forgets an offer to discard after one handshake.
+  const isStuck = discards && ring?.otherHolder?.note?.isRefused === true;
+  if (link === 'waiting' && !isStuck)
+    return { memory: { ...memory, connectAtMs: null }, repair: null };
+  const connectAtMs = Math.min(memory.connectAtMs ?? Infinity, nowMs + pauseMs(memory, facts));
+  if (nowMs < connectAtMs) return { memory: { ...memory, connectAtMs }, repair: null };
+  return {
+    memory: {
+      ...memory,
+      connectAtMs: null,
+      connects: memory.refusals + 1,
+      // An attempt that has met no peer proves nothing.
+      discards: memory.discards + Number(discards && link === 'alone'),
+    },
+    repair: discards ? 'connect-and-discard' : 'connect',
+  };
+}

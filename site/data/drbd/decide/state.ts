@@ -1,0 +1,90 @@
+/** The state of a DRBD resource at this host, from the output of `drbdsetup events2 --now --statistics`. */
+
+/** From worst to best. DRBD's passing states, such as `Attaching`, count as `Diskless`. */
+const DISKS = ['Diskless', 'Inconsistent', 'Outdated', 'Consistent', 'UpToDate'] as const;
+export type Disk = (typeof DISKS)[number];
+
+export interface DrbdState {
+  readonly isPrimary: boolean;
+  /** Why writes wait, such as `fencing`; null: they do not. */
+  readonly suspension: string | null;
+  /** `alone`: DRBD does not even try to connect. */
+  readonly link: 'alone' | 'waiting' | 'connected';
+  /** The worst of the volumes. */
+  readonly disk: Disk;
+  /** null: unknown. */
+  readonly peerDisk: Disk | null;
+  /** Each volume is up to date here, or at the connected peer. */
+  readonly hasData: boolean;
+  readonly volumes: readonly Volume[];
+  readonly sizeBytes: number;
+  readonly outOfSyncBytes: number;
+  /** A counter that stands still while requests of the service wait in vain; null: no request waits. */
+  readonly pendingAt: number | null;
+}
+
+export interface Volume {
+  readonly number: string;
+  readonly minor: string;
+  readonly disk: Disk;
+}
+
+type Fields = ReadonlyMap<string, string>;
+
+function objectsIn(text: string, kind: string): readonly Fields[] {
+  const lines = text.split('\n').filter((line) => line.startsWith(`exists ${kind} `));
+  const pairOf = ([, key = '', value = '']: RegExpMatchArray): [string, string] => [key, value];
+  return lines.map((line) => new Map([...line.matchAll(/([\w-]+):(\S+)/g)].map(pairOf)));
+}
+
+const diskOf = (word: string | undefined): Disk => DISKS.find((one) => one === word) ?? 'Diskless';
+
+const worst = (disks: readonly Disk[]): Disk =>
+  DISKS.find((one) => disks.includes(one)) ?? 'Diskless';
+
+const sum = (all: readonly Fields[], ...keys: readonly string[]): number =>
+  all.flatMap((one) => keys.map((key) => Number(one.get(key)) || 0)).reduce((a, b) => a + b, 0);
+
+/** null: the resource is down. Output that is cut short says nothing, so it throws. */
+export function stateIn(text: string): DrbdState | null {
+  if (!/^exists -$/m.test(text)) throw new Error('the output of drbdsetup is incomplete');
+  const [resource] = objectsIn(text, 'resource');
+  const [devices, peers] = [objectsIn(text, 'device'), objectsIn(text, 'peer-device')];
+  if (resource === undefined || devices.length === 0) return null;
+  const connection = objectsIn(text, 'connection')[0]?.get('connection') ?? 'StandAlone';
+  const isConnected = connection === 'Connected';
+  const peerDisks = devices.map(
+    (device) =>
+      peers.find((one) => one.get('volume') === device.get('volume'))?.get('peer-disk') ??
+      'DUnknown',
+  );
+  const volumes = devices.map((one) => ({
+    number: one.get('volume') ?? '',
+    minor: one.get('minor') ?? '',
+    disk: diskOf(one.get('disk')),
+  }));
+  const suspended = resource.get('suspended') ?? 'no';
+  const isPending = sum(devices, 'upper-pending') > 0;
+  return {
+    isPrimary: resource.get('role') === 'Primary',
+    suspension: suspended === 'no' ? null : suspended,
+    link: isConnected ? 'connected' : connection === 'StandAlone' ? 'alone' : 'waiting',
+    disk: worst(volumes.map(({ disk }) => disk)),
+    peerDisk: peerDisks.includes('DUnknown') ? null : worst(peerDisks.map(diskOf)),
+    hasData: volumes.every(
+      ({ disk }, index) => disk === 'UpToDate' || (isConnected && peerDisks[index] === 'UpToDate'),
+    ),
+    volumes,
+    sizeBytes: 1024 * sum(devices, 'size'),
+    outOfSyncBytes: 1024 * sum(peers, 'out-of-sync'),
+    pendingAt: isPending ? sum(devices, 'read', 'written') + sum(peers, 'sent', 'received') : null,
+  };
+}
+
+/** The peer has every write before the service gets its answer. */
+export const isPeerCurrent = ({ link, peerDisk }: DrbdState): boolean =>
+  link === 'connected' && peerDisk === 'UpToDate';
+
+/** DRBD has compared the two disks, and both have the newest data. */
+export const isInSync = (drbd: DrbdState): boolean =>
+  isPeerCurrent(drbd) && drbd.disk === 'UpToDate';

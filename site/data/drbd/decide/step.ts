@@ -1,0 +1,181 @@
+/**
+ * The decisions of the keeper. With `fencing resource-and-stonith`, DRBD suspends all writes when it loses its peer. These rules then
+ * keep every acknowledged write:
+ *
+ * 1. Writes resume, and a site is promoted without its peer, only after a quorum has stored that the peer is behind.
+ * 2. That mark is cleared only while the peer has every write, and no handler waits.
+ * 3. Suspended writes are made to fail when the service has to stop, because it could not stop otherwise.
+ * 4. A disk that may have failed unnoticed is not promoted (`refusal.ts`).
+ */
+import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
+import { describe } from './describe.ts';
+import type { DiskHistory, KeeperFacts, KeeperMemory } from './facts.ts';
+import { refusalOf } from './refusal.ts';
+import { stepRepair, type Repair } from './repair.ts';
+import { floorWithout, type RingRecord, type Site } from './ring-record.ts';
+import { isInSync, isPeerCurrent, type DrbdState } from './state.ts';
+
+export interface KeeperStep {
+  readonly memory: KeeperMemory;
+  readonly history: DiskHistory;
+  /** What to ask of the ring, with `memory.token`. Call `afterStored` if it succeeds. */
+  readonly change: WantedCopy | null;
+  /** The answer to the fence-peer handlers; null: they keep waiting. */
+  readonly fence: 'fenced' | 'refused' | null;
+  /** What to do with suspended writes. After `fail`, an up-to-date disk is intact. */
+  readonly writes: 'resume' | 'fail' | null;
+  /** It runs in the background, because a failed disk can make it hang. */
+  readonly repair: Repair | null;
+  /** For the agent. `force`: promote, although DRBD does not know that the disk is up to date. */
+  readonly verdict: 'waits' | 'promote' | 'force' | 'declines' | 'failed';
+  readonly report: KeeperReport;
+}
+
+/** Between two rounds, unless something happens. */
+export const ROUND_MS = 2000;
+/** The agent and the handler replace a keeper that has not finished a round for this long. */
+export const VALID_MS = 30_000;
+/** The handler has not started by then, or has been killed. */
+const NO_HANDLER_MS = 10_000;
+
+export function stepKeeper(before: KeeperMemory, facts: KeeperFacts): KeeperStep {
+  const observed = observe(before, facts);
+  const refusal = refusalOf(facts);
+  const mustStop =
+    facts.nowMs >= (observed.stopsAtMs ?? Infinity) ||
+    (facts.phase === 'standby' && observed.token === null);
+  const isDoomed = mustStop || refusal !== null;
+  const history = historyOf(observed, facts, mustStop);
+  // Otherwise the other site would later discard the writes that a forced grant has left behind.
+  const isRecorded = history.isProven || !facts.isProven;
+  const held = isRecorded && !isDoomed && holds(facts) ? facts : null;
+  const change = held && nextChange(observed, held);
+  const mayWrite = held !== null && (change === null || isOptional(change, held));
+  const { memory: repairMemory, repair } = stepRepair(observed.repair, facts, isDoomed);
+  const cleared = change?.kind === 'current' ? change.site : null;
+  const marked = observed.marked.filter((site) => site !== cleared);
+  const memory = { ...observed, marked, repair: repairMemory };
+  return {
+    memory,
+    history,
+    change,
+    writes: writesOf(observed, facts, { mayWrite, isDoomed }),
+    fence: fenceOf(facts, { mayWrite, isDoomed }),
+    repair,
+    verdict: verdictOf(facts, { mayWrite, isRefused: refusal !== null }),
+    report: describe(memory, { ...facts, ...history }, refusal),
+  };
+}
+
+type Held = KeeperFacts & { readonly drbd: DrbdState; readonly ring: RingRecord };
+
+const holds = (facts: KeeperFacts): facts is Held =>
+  facts.drbd !== null && facts.ring !== null && facts.ring.token !== null;
+
+export const afterStored = (memory: KeeperMemory, change: WantedCopy): KeeperMemory =>
+  change.kind === 'behind' ? { ...memory, marked: [...memory.marked, change.site] } : memory;
+
+function observe(before: KeeperMemory, { ring, drbd, nowMs }: KeeperFacts): KeeperMemory {
+  const token = ring?.token ?? null;
+  const stopsInMs = ring?.stopsInMs ?? null;
+  const isWaiting = drbd?.isPrimary === true && (drbd.suspension ?? drbd.pendingAt) !== null;
+  const counter = drbd?.suspension === null ? drbd.pendingAt : null;
+  const waiting =
+    before.waiting?.counter === counter ? before.waiting : { sinceMs: nowMs, counter };
+  return {
+    ...before,
+    token,
+    marked: token === before.token ? before.marked : [],
+    stopsAtMs: stopsInMs === null ? (token === null ? before.stopsAtMs : null) : nowMs + stopsInMs,
+    waiting: isWaiting ? waiting : null,
+  };
+}
+
+function historyOf(memory: KeeperMemory, facts: KeeperFacts, mustStop: boolean): DiskHistory {
+  const { drbd, ring } = facts;
+  if (drbd === null) return { isProven: facts.isProven, isIntact: facts.isIntact };
+  const isDetached = drbd.disk === 'Diskless' || drbd.disk === 'Consistent';
+  const isIntact = facts.isIntact && isDetached && drbd.link !== 'connected';
+  // Without a floor, a keeper would not learn of a forced grant.
+  if (isInSync(drbd) && facts.misconfiguration === null)
+    return { isProven: facts.isProven || (ring?.floor ?? null) !== null, isIntact };
+  const isUnrecorded = ring?.isForced === true || (mustStop && writesUnfenced(memory, drbd, facts));
+  return { isProven: facts.isProven && !isUnrecorded, isIntact };
+}
+
+/** Somebody has resumed the writes by hand, or has turned the fencing off. */
+const writesUnfenced = (memory: KeeperMemory, drbd: DrbdState, facts: KeeperFacts): boolean =>
+  facts.phase === 'promoted' &&
+  drbd.isPrimary &&
+  drbd.hasData &&
+  drbd.suspension === null &&
+  drbd.peerDisk === null &&
+  facts.ring?.others.every(({ isBehind }) => isBehind) !== true &&
+  memory.marked.length === 0;
+
+function nextChange({ marked }: KeeperMemory, facts: Held): WantedCopy | null {
+  const { drbd, ring, phase, isFenceAsked } = facts;
+  if (ring.isProvisional) return null;
+  const floor = floorChange(facts);
+  // With both a mark and such a floor, no site could be promoted.
+  if (floor !== null && ring.floor === floorWithout(ring.self.address)) return floor;
+  if (isPeerCurrent(drbd) && facts.misconfiguration === null) {
+    const isCaughtUp = ({ isBehind, note }: Site): boolean => isBehind && note?.isCurrent === true;
+    const site = isFenceAsked ? undefined : ring.others.find(isCaughtUp);
+    return site === undefined ? floor : { kind: 'current', site: site.address };
+  }
+  // A holder that does not write has no reason to prevent a failover.
+  if (!drbd.isPrimary && phase !== 'promote' && !isFenceAsked) return null;
+  // An earlier request to clear the mark may still be on its way, so the record alone proves nothing.
+  const site = ring.others.find(({ address, isBehind }) => !isBehind || !marked.includes(address));
+  return site === undefined || !hasOwnCopy(drbd) ? floor : { kind: 'behind', site: site.address };
+}
+
+const hasOwnCopy = ({ isPrimary, disk }: DrbdState): boolean => !isPrimary || disk === 'UpToDate';
+
+/** Storing a floor also ends the waiver of a forced grant, which the promotion needs. */
+function floorChange({ drbd, ring }: Held): WantedCopy | null {
+  if (!ring.takesFloor || !(drbd.isPrimary || isInSync(drbd))) return null;
+  const value = floorWithout(drbd.disk === 'UpToDate' ? null : ring.self.address);
+  return value === ring.floor && !ring.isForced ? null : { kind: 'floor', value };
+}
+
+/** Writes need not wait for it. */
+const isOptional = ({ kind }: WantedCopy, { drbd }: Held): boolean =>
+  kind !== 'behind' && isPeerCurrent(drbd);
+
+interface Standing {
+  readonly mayWrite: boolean;
+  readonly isDoomed: boolean;
+}
+
+function fenceOf(facts: KeeperFacts, { mayWrite, isDoomed }: Standing): KeeperStep['fence'] {
+  const { drbd, isFenceAsked } = facts;
+  if (!isFenceAsked) return null;
+  // DRBD asks again when it loses the new connection.
+  if (isDoomed || drbd === null || drbd.link === 'connected') return 'refused';
+  return mayWrite ? 'fenced' : null;
+}
+
+function writesOf(
+  { waiting }: KeeperMemory,
+  { drbd, nowMs, isFenceAsked }: KeeperFacts,
+  { mayWrite, isDoomed }: Standing,
+): KeeperStep['writes'] {
+  if (drbd === null || drbd.suspension === null || waiting === null) return null;
+  if (isDoomed) return 'fail';
+  const isForgotten = !isFenceAsked && nowMs - waiting.sinceMs >= NO_HANDLER_MS;
+  return mayWrite && isForgotten && drbd.suspension === 'fencing' && drbd.link !== 'connected'
+    ? 'resume'
+    : null;
+}
+
+function verdictOf(
+  { drbd, phase }: KeeperFacts,
+  { mayWrite, isRefused }: { readonly mayWrite: boolean; readonly isRefused: boolean },
+): KeeperStep['verdict'] {
+  if (isRefused) return drbd?.isPrimary === true ? 'failed' : 'declines';
+  if (phase !== 'promote' || !mayWrite) return 'waits';
+  return drbd?.disk === 'UpToDate' || drbd?.isPrimary === true ? 'promote' : 'force';
+}

@@ -1,0 +1,239 @@
+/** The program geobooth-drbd: the keeper of one DRBD resource. It observes, calls `stepKeeper`, and carries out the result. */
+import { statSync, watch } from 'node:fs';
+import { runBounded } from '../../../../core/host/bounded-program.ts';
+import { systemLog } from '../../../../core/host/system-log.ts';
+import { stableReportText, type KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+import { reasonOf } from '../../common/reason.ts';
+import { newMemory, type KeeperFacts, type KeeperMemory } from '../decide/facts.ts';
+import type { Repair } from '../decide/repair.ts';
+import { faultText } from '../decide/settings.ts';
+import type { DrbdState } from '../decide/state.ts';
+import { afterStored, ROUND_MS, stepKeeper, VALID_MS, type KeeperStep } from '../decide/step.ts';
+import * as notes from '../host/notes.ts';
+import { configurationOf, run, runningFaults, stateOf, versionOfDrbd } from '../host/tools.ts';
+import { failWrites, resumeWrites } from './fail-writes.ts';
+import { hereOf, linkToRing, type RingLink } from './ring-link.ts';
+
+const CHECK_SETTINGS_MS = 30_000;
+/** After a failure, and while the agent or a handler waits. */
+const SOON_MS = 300;
+
+interface Keeper extends notes.Setup {
+  readonly stateDir: string;
+  readonly link: RingLink;
+  readonly program: string;
+  memory: KeeperMemory;
+  report: KeeperReport | null;
+  settings: {
+    readonly dueMs: number;
+    readonly fault: string | null;
+    readonly failure: string | null;
+  };
+  failure: string | null;
+  isRepairing: boolean;
+  repairFailures: Partial<Record<'attach' | 'connect', string>>;
+}
+
+const log = systemLog('geobooth-drbd');
+const lastSaid = new Map<string, string>();
+
+/** A text that repeats the last one on its subject is left out. */
+function say({ resource }: Keeper, subject: string, text: string): void {
+  if (lastSaid.get(subject) === text) return;
+  lastSaid.set(subject, text);
+  if (text !== '')
+    log.write({ level: 'info', event: subject, message: `${resource}: ${text}`, fields: {} });
+}
+
+let wake = (): void => undefined;
+let isWoken = false;
+function onNews(): void {
+  isWoken = true;
+  wake();
+}
+
+function identityOfProgram(): string {
+  const found = statSync(process.argv[1] ?? '', { throwIfNoEntry: false });
+  return [found?.ino, found?.size, found?.mtimeMs].join();
+}
+
+function checkSettings(keeper: Keeper, drbd: DrbdState | null, nowMs: number): void {
+  if (nowMs < keeper.settings.dueMs || drbd === null || drbd.suspension !== null) return;
+  let [faults, failure]: [readonly string[], string | null] = [[], null];
+  try {
+    faults = runningFaults(keeper.resource).map(faultText);
+    faults = [...faults, ...configurationOf(keeper.resource).faults.map(faultText)];
+  } catch (thrown) {
+    failure = `cannot check the settings: ${reasonOf(thrown)}`;
+  }
+  const [fault = null] = faults;
+  const dueMs = nowMs + ((fault ?? failure) === null ? CHECK_SETTINGS_MS : 2 * ROUND_MS);
+  keeper.settings = { dueMs, fault, failure };
+}
+
+async function round(keeper: Keeper): Promise<boolean> {
+  const { resource, report: sent } = keeper;
+  // A keeper that has stopped deciding must fall silent.
+  keeper.report = null;
+  const ring = await keeper.link.exchange(sent).then(
+    (record) => (say(keeper, 'daemon', ''), record),
+    (thrown: unknown) => (say(keeper, 'daemon', reasonOf(thrown)), null),
+  );
+  const [nowMs, handlers] = [notes.sinceBootMs(), notes.waitingHandlers(resource)];
+  const phase = notes.readNote(resource, 'phase') || 'standby';
+  const drbd = stateOf(resource);
+  if (handlers.length === 0) checkSettings(keeper, drbd, nowMs);
+  const { settings, repairFailures } = keeper;
+  const facts: KeeperFacts = {
+    ...keeper,
+    nowMs,
+    version: versionOfDrbd(),
+    phase: phase === 'standby' || phase === 'promoted' ? phase : 'promote',
+    drbd,
+    ring,
+    isFenceAsked: handlers.length > 0,
+    misconfiguration: settings.fault,
+    isProven: notes.isProven(keeper.stateDir, resource),
+    isIntact: notes.readNote(resource, 'intact') !== null,
+    isReplacing: nowMs < Number(notes.readNote(resource, 'replace')),
+    attachFailure: repairFailures.attach ?? null,
+    failures: [
+      keeper.failure,
+      settings.failure,
+      drbd?.link === 'alone' && repairFailures.connect,
+    ].filter((one) => typeof one === 'string'),
+  };
+  const step = stepKeeper(keeper.memory, facts);
+  [keeper.memory, keeper.report] = [step.memory, step.report];
+  publish(keeper, step, phase);
+  if (step.fence !== null) for (const note of handlers) notes.writeNote(resource, note, step.fence);
+  await perform(keeper, step, facts);
+  const hasNews = sent === null || stableReportText(sent) !== stableReportText(step.report);
+  if (step.change !== null || (hasNews && ring !== null)) onNews();
+  return facts.isFenceAsked || facts.phase === 'promote';
+}
+
+function publish(keeper: Keeper, { verdict, report, memory }: KeeperStep, phase: string): void {
+  const { resource } = keeper;
+  const [reason = ''] = report.obstacles.map(({ message }) => message.replaceAll('\n', ' '));
+  // After an upgrade, it keeps working until it is replaced.
+  const untilS =
+    identityOfProgram() === keeper.program ? Math.ceil((notes.sinceBootMs() + VALID_MS) / 1000) : 0;
+  notes.writeNote(resource, 'state', [process.pid, untilS, verdict, phase, reason].join(' '));
+  notes.writeNote(resource, 'stops', memory.stopsAtMs === null ? null : String(memory.stopsAtMs));
+  say(keeper, 'obstacle', reason.replace(/, and is \d+ %.*/, ''));
+  say(keeper, 'outage', report.outage ?? '');
+}
+
+async function perform(keeper: Keeper, step: KeeperStep, facts: KeeperFacts): Promise<void> {
+  const { resource, drbd, version } = facts;
+  const { history, change, writes, repair } = step;
+  if (history.isIntact !== facts.isIntact) notes.writeNote(resource, 'intact', null);
+  if (drbd === null) return;
+  if (repair !== null) void runRepair(keeper, repair, drbd);
+  if (writes === 'resume') resumeWrites(drbd.volumes.map(({ minor }) => minor));
+  if (writes === 'fail') {
+    say(
+      keeper,
+      'writes',
+      'killing the users of the device and failing the suspended writes, so that the service can stop',
+    );
+    await failWrites(resource, version, drbd, () => notes.writeNote(resource, 'intact', ''));
+  } else say(keeper, 'writes', '');
+  if (change !== null) {
+    await keeper.link.change(change, step.memory.token);
+    keeper.memory = afterStored(keeper.memory, change);
+  }
+  if (history.isProven === facts.isProven) return;
+  await notes.storeProven(keeper.stateDir, resource, history.isProven);
+  onNews();
+}
+
+async function runRepair(
+  keeper: Keeper,
+  repair: Repair,
+  { volumes, link }: DrbdState,
+): Promise<void> {
+  const { resource } = keeper;
+  const subject = repair === 'attach' ? repair : 'connect';
+  keeper.isRepairing = true;
+  if (repair === 'connect-and-discard')
+    say(
+      keeper,
+      'connect',
+      'connecting; in a split brain, the writes that only this site has are discarded',
+    );
+  try {
+    if (repair === 'attach')
+      for (const { number } of volumes.filter(({ disk }) => disk === 'Diskless'))
+        await run('drbdadm', 'attach', `${resource}/${number}`);
+    else {
+      if (link !== 'alone') await run('drbdadm', 'disconnect', resource);
+      await run(
+        'drbdadm',
+        '--',
+        ...(repair === 'connect' ? [] : ['--discard-my-data']),
+        'connect',
+        resource,
+      );
+    }
+    keeper.repairFailures = { ...keeper.repairFailures, [subject]: undefined };
+  } catch (thrown) {
+    keeper.repairFailures = { ...keeper.repairFailures, [subject]: reasonOf(thrown) };
+    say(keeper, subject, reasonOf(thrown));
+  }
+  keeper.isRepairing = false;
+  onNews();
+}
+
+/** Changes are only hints to look sooner, so nothing depends on them. */
+function watchForChanges(resource: string): void {
+  watch(notes.NOTES, (_, name) => {
+    if (name === `${resource}@phase` || name?.startsWith(`${resource}@fence.`) === true) onNews();
+  });
+  const args = ['-c', 'exec drbdsetup events2 "$0" >&2', resource];
+  const program = {
+    file: '/bin/sh',
+    args,
+    environment: process.env,
+    timeoutMs: Infinity,
+    graceMs: 0,
+  };
+  runBounded({ ...program, endsWithCaller: true, onStderr: onNews }, () => undefined);
+}
+
+async function keep(setup: notes.Setup): Promise<void> {
+  const stops = notes.readNote(setup.resource, 'stops');
+  const keeper: Keeper = {
+    ...setup,
+    stateDir: hereOf(setup).stateDir,
+    link: linkToRing(setup),
+    program: identityOfProgram(),
+    memory: newMemory(stops === null ? null : Number(stops)),
+    report: null,
+    settings: { dueMs: 0, fault: null, failure: null },
+    failure: null,
+    isRepairing: false,
+    repairFailures: {},
+  };
+  watchForChanges(setup.resource);
+  while (notes.setupOf(setup.resource) !== null) {
+    isWoken = false;
+    const isUrgent = await round(keeper).then(
+      (is) => ((keeper.failure = null), is),
+      (thrown: unknown) => ((keeper.failure = reasonOf(thrown)), (isWoken = false), true),
+    );
+    say(keeper, 'failure', keeper.failure ?? '');
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, isWoken ? 0 : isUrgent ? SOON_MS : ROUND_MS);
+      wake = () => (clearTimeout(timer), resolve());
+    });
+  }
+}
+
+const setup = notes.setupOf(process.argv[2] ?? '');
+if (setup === null)
+  process.stderr.write('geobooth-drbd: only the agent ocf:geobooth:drbd starts this program\n');
+void (setup === null ? Promise.resolve() : keep(setup)).then(() =>
+  process.exit(Number(setup === null)),
+);
