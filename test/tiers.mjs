@@ -62,5 +62,6 @@ export const tiers = {
     witness: { folder: 'test/interop/witness', workers: 2 },
     packages: { folder: 'test/packages', workers: 2 },
     hosts: { folder: 'test/packages/hosts', workers: 2 },
+    machines: { folder: 'test/machines', workers: 1 },
   },
 };

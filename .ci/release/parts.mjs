@@ -48,6 +48,20 @@ const production = Object.entries({
   commands: () => [vitest('--project', 'production', '-t', title)],
 }));
 
+/** Emulation is so slow that each of these needs a part of its own. */
+const machines = Object.entries({
+  machines: ['manual'],
+  'machines-cases': ['cases'],
+  'machines-hosts': ['hosts'],
+  'machines-linbit': ['linbit'],
+  'machines-faults-1': ['faults', '-t', 'first half|either half'],
+  'machines-faults-2': ['faults', '-t', 'second half|either half'],
+}).map(([name, [file, ...filter]]) => ({
+  name,
+  installs: ['machines'],
+  commands: () => [vitest('--project', 'machines', `test/machines/${file}.test.ts`, ...filter)],
+}));
+
 const ownParts = [
   { name: 'new-seeds', installs: [], commands: newSeeds },
   { name: 'mutants', installs: [], commands: () => [npmRun('sim:mutants')] },
@@ -64,9 +78,7 @@ const ownParts = [
     installs: ['ci'],
     commands: () => [['env', 'GEOBOOTH_ALL_RELEASES=1', ...vitest('--project', 'released')]],
   },
-  ...Object.keys(tiers.release).flatMap((name) =>
-    name === 'production' ? production : suite(name),
-  ),
+  ...Object.keys(tiers.release).flatMap((name) => ({ production, machines })[name] ?? suite(name)),
   { name: 'node-24', installs: ['ci'], commands: quickTests },
 ];
 

@@ -68,7 +68,7 @@ export async function runParts(parts, options) {
 }
 
 export function formatResults(results) {
-  const row = (name, result, time) => `${name.padEnd(17)}${result.padEnd(14)}${time.padStart(7)}`;
+  const row = (name, result, time) => `${name.padEnd(19)}${result.padEnd(14)}${time.padStart(7)}`;
   const rows = results.map(({ name, result, tookMs }) =>
     row(name, result, tookMs === undefined ? '-' : (tookMs / 60_000).toFixed(1)),
   );

@@ -51,6 +51,8 @@ mkdir -p root/etc/systemd/system.conf.d
 printf '[Manager]\nDefaultEnvironment=NODE_COMPILE_CACHE=/var/cache/node\n' >root/etc/systemd/system.conf.d/lab.conf
 echo i6300esb >root/etc/modules-load.d/watchdog.conf
 
+# DRBD would take the emulated disk for a busy one, and resynchronise it at 250 KiB/s.
+echo 'global { usage-count no; } common { disk { c-plan-ahead 0; c-min-rate 0; resync-rate 20M; } }' >root/etc/drbd.d/global_common.conf
 # A small redo log keeps the copies of the data short. The client of the tests connects from outside.
 cat >root/etc/mysql/mariadb.conf.d/90-lab.cnf <<'END'
 [mariadbd]
@@ -58,6 +60,7 @@ bind-address = 0.0.0.0
 skip-name-resolve
 innodb_log_file_size = 8M
 innodb_buffer_pool_size = 32M
+loose_innodb_buffer_pool_size_max = 32M
 END
 mount -t proc proc root/proc
 chroot root mariadbd --user=mysql --bootstrap <<'END'

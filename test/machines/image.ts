@@ -1,5 +1,5 @@
 // Makes the disks of the lab. The hosts form their ring in containers first, because that would take ten minutes under emulation.
-import { mkdirSync } from 'node:fs';
+import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { freshHosts, makePackage, systemOf } from '../packages/hosts.ts';
 import { runOrThrow } from '../support/run-command.ts';
@@ -15,12 +15,19 @@ export const RING_ADDRESSES = {
   cloud: '192.168.99.100',
 };
 
+const SITES = ['paris', 'lyon'];
+
 export const labSystem = () => systemOf('bookworm', ...PACKAGES.split(' '));
 
-const inOwnMounts = (...words: string[]) => runOrThrow('unshare', ['--mount', ...words], { timeoutMs: LINE_MS });
+const inOwnMounts = (...words: string[]) =>
+  runOrThrow('unshare', ['--mount', ...words], { timeoutMs: LINE_MS });
 
 /** `ringFile` has the members, and may have tickets. */
-export async function makeImage(image: string, ringFile: string): Promise<void> {
+export async function makeImage(
+  image: string,
+  ringFile: string,
+  settingsAt = (_: string) => '',
+): Promise<void> {
   mkdirSync(image, { recursive: true });
   const system = await labSystem();
   const places = { work: join(image, 'package'), given: image };
@@ -31,18 +38,28 @@ export async function makeImage(image: string, ringFile: string): Promise<void> 
     await runOrThrow('cp', ['-a', join(image, 'files'), join(image, name)]);
   }
   await formRing(image, ringFile);
-  const script = 'mount -t overlay overlay -o "ro,lowerdir=$1/files:$0" "$1/root" && mke2fs -q -t ext4 -d "$1/root" "$1.img" 2G';
-  await Promise.all(['paris', 'lyon'].map((name) => inOwnMounts('bash', '-c', script, system, join(image, name))));
+  for (const name of SITES)
+    appendFileSync(join(image, name, 'files/etc/booth/booth.local.conf'), settingsAt(name));
+  const script =
+    'mount -t overlay overlay -o "ro,lowerdir=$1/files:$0" "$1/root" && mke2fs -q -t ext4 -d "$1/root" "$1.img" 2G';
+  await Promise.all(
+    SITES.map((name) => inOwnMounts('bash', '-c', script, system, join(image, name))),
+  );
 }
 
 async function formRing(image: string, ringFile: string): Promise<void> {
-  const planOf = (name: keyof typeof RING_ADDRESSES) => ({ address: RING_ADDRESSES[name], system: labSystem });
+  const planOf = (name: keyof typeof RING_ADDRESSES) => ({
+    address: RING_ADDRESSES[name],
+    system: labSystem,
+  });
   const plans = { paris: planOf('paris'), lyon: planOf('lyon'), cloud: planOf('cloud') };
   const hosts = await freshHosts(plans, { folder: image, given: image });
   try {
     const apply = 'cd; cat >members.yaml; geo apply members.yaml 2>&1';
     const { stdout } = await hosts.host('paris').run(apply, ringFile);
-    const invitations = [...stdout.matchAll(/^sudo (geo join \S+)$/gm)].map(([, line = '']) => line);
+    const invitations = [...stdout.matchAll(/^sudo (geo join \S+)$/gm)].map(
+      ([, line = '']) => line,
+    );
     if (invitations.length !== 2) throw new Error(stdout);
     await hosts.host('lyon').say(invitations[0] ?? '');
     await hosts.host('cloud').say(invitations[1] ?? '');

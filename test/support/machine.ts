@@ -162,6 +162,11 @@ const checks = {
     )
       ? needPrograms(['ocf-tester'], 'install resource-agents')
       : "no agents of booth, install Debian's package booth-pacemaker",
+  qemu: () =>
+    needPrograms(
+      ['qemu-system-x86_64', 'qemu-img', 'mmdebstrap', 'mariadb'],
+      'run .ci/install machines',
+    ),
   crmsh: () => needPrograms(['crm'], 'install crmsh'),
   'ocf-agents': checkAgents,
   'geobooth-build': checkBuild,

@@ -157,13 +157,25 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
     const text = `held by ${address}, which runs booth: unknown what runs there`;
     return withSuccessor(facts, verdict('up', 'notice', text), false);
   }
-  const own = isOutdated(holder, facts)
-    ? verdict(state, atLeastWarning(weight), `${service} (${OLDER})`)
-    : verdict(state, weight, service);
+  const flaws = flawsOf(holder, found, facts);
+  const own =
+    flaws === ''
+      ? verdict(state, weight, service)
+      : verdict(state, atLeastWarning(weight), `${service} (${flaws})`);
   return { ...withOutlook(facts, found, own, age), ...marks };
 }
 
 const OLDER = 'older definition';
+
+const flawsOf = (
+  holder: SeenMember,
+  found: SiteTicketReport | undefined,
+  facts: VerdictFacts,
+): string =>
+  [
+    ...(isOutdated(holder, facts) ? [OLDER] : []),
+    ...(found?.warnings?.some(({ code }) => code === 'disk-failed') ? ['its disk has failed'] : []),
+  ].join(', ');
 
 const atLeastWarning = (weight: Verdict['weight']): Verdict['weight'] =>
   weight === 'error' ? weight : 'warning';

@@ -11,9 +11,10 @@ import { parseAgentName, readAgentMetadata } from '../../../core/cluster/cib/age
 import { emptyCib } from '../../../core/cluster/cib/empty.ts';
 import { writeXml } from '../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../core/cluster/xml/read.ts';
+import { drbdInRingFile } from '../../../site/data/drbd/apply/ring-file.ts';
 import { postgresInRingFile } from '../../../site/data/postgres/apply/ring-file.ts';
 
-export const kinds = [postgresInRingFile];
+export const kinds = [postgresInRingFile, drbdInRingFile];
 
 export const [PARIS, LYON] = ['10.0.0.1', '10.0.0.2'];
 

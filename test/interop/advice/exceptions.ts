@@ -3,8 +3,9 @@
 /** Their text suggests no command: they end without an operator, or need a repair outside of geobooth. */
 export const withoutCommand: readonly string[] = `
   abstaining archive-failing archive-gap archive-unreadable being-moved booth-member clock-rate cluster-full
-  cluster-no-quorum cluster-slow cluster-unread cluster-unseen commits-unsynced copy-behind data-foreign data-missing
-  database-copying database-misconfigured database-starting floor-unsupported grant-not-stored handler-failed
+  cluster-no-quorum cluster-slow cluster-unread cluster-unseen commits-unsynced copy-behind copy-not-ready copy-unconfirmed
+  data-foreign data-missing
+  database-copying database-misconfigured database-starting disk-failed floor-unsupported grant-not-stored handler-failed
   journal-unusable keeper-failing keeper-locked-out keeper-silent kill-unavailable lease-not-enforced lost-in-move
   members-changing no-guard no-spare-member no-standby-site not-authenticated not-confirmed one-way other-obstacle
   packet-loss pooler-failing port-closed prerequisite-auto prerequisite-manual record-unsupported resources-differ
@@ -24,6 +25,11 @@ export const notFollowed: readonly (readonly [problem: string, command: string, 
     'checkpoints',
     'geo cluster cib',
     'Pacemaker 2.1.5 of these hosts does not cause the note; test/packages/hosts/two-nodes.test.ts sees it, and runs the restore',
+  ],
+  [
+    'copy-unchecked',
+    'geo drbd protect',
+    'DRBD needs a kernel of its own; test/machines/linbit.test.ts runs the command',
   ],
   ['certificate', 'geo host auth', 'the row runs it, but not as a copy, because it needs a token'],
   [

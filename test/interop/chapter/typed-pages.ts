@@ -104,6 +104,17 @@ export const pooling = ['On the host of a site', 'On any other host'].flatMap((t
   linesOf(sectionOf('docs/pgbouncer.md', title), hostNames),
 );
 
+/** A section of the page on DRBD, up to the next heading of any level. */
+export const drbdPage = (title: string) =>
+  linesOf(
+    readFileSync(join(root, 'docs/drbd.md'), 'utf8').split(`## ${title}\n`)[1]?.split('\n##')[0] ??
+      '',
+    ['paris', 'lyon'] as const,
+  );
+
+export const drbdResource =
+  /^```text\n([^]*?)^```$/m.exec(sectionOf('docs/drbd.md', 'Prepare the disks'))?.[1] ?? '';
+
 export const lastSitePage = runbook('Only one site is left');
 
 export const witnessPage = linesOf(sectionOf('docs/witness.md', 'Add a witness'), hostNames);

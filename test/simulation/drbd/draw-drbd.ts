@@ -1,10 +1,18 @@
 /** Draws plans with a service on DRBD. Some of their faults last until the ring has recovered without the victim, or cannot. */
 import type { Random } from '../../../core/base/random.ts';
 import { between, chance, pick, skewed, stream } from '../../../site/simulation/engine/streams.ts';
-import { HOLDER, isFault, OTHERS, type HostPlan, type Plan, type PlanItem } from '../../../site/simulation/plan.ts';
+import {
+  HOLDER,
+  isFault,
+  OTHERS,
+  type HostPlan,
+  type Plan,
+  type PlanItem,
+} from '../../../site/simulation/plan.ts';
 import { drawGrant } from '../draw-acts.ts';
 import { drawFault, faultKinds, type FaultScope } from '../draw-faults.ts';
 import { RATE_SPREAD } from '../draw-plan.ts';
+import { withStoreFaults } from '../draw-witness.ts';
 import { databasePlan, LASTING_MS } from '../scenarios/database.ts';
 import { host } from '../scenarios/plan-of.ts';
 import { drbdFaults } from './faults.ts';
@@ -19,19 +27,39 @@ const SITES = ['A', 'B'];
 const KINDS = faultKinds.filter((kind) => kind !== 'forget' && kind !== 'damage');
 
 /** The faults that leave a clear picture of who reaches whom. */
-const MAY_LAST: ReadonlySet<PlanItem['kind']> = new Set(['data', 'power-loss', 'reboot', 'kill', 'pause', 'cut'] as const);
+const MAY_LAST: ReadonlySet<PlanItem['kind']> = new Set([
+  'data',
+  'power-loss',
+  'reboot',
+  'kill',
+  'pause',
+  'cut',
+] as const);
 
-const drbdSite = (name: string): HostPlan => ({ ...host(name, 'site'), stopMs: 1000, stopTimeoutMs: 8000, lossPolicy: 'demote' });
+const drbdSite = (name: string): HostPlan => ({
+  ...host(name, 'site'),
+  stopMs: 1000,
+  stopTimeoutMs: 8000,
+  lossPolicy: 'demote',
+});
 
 export function drawDrbdPlan(seed: number): Plan {
   const random = stream(seed, 'drbd plan');
-  const hosts = [...SITES.map(drbdSite), { ...host('C', 'arbitrator'), isWitness: chance(random, 0.2) }].map((one) => ({
+  const hosts = [
+    ...SITES.map(drbdSite),
+    { ...host('C', 'arbitrator'), isWitness: chance(random, 0.2) },
+  ].map((one) => ({
     ...one,
     clockRate: 1 + between(random, -RATE_SPREAD, RATE_SPREAD),
     wallOffsetMs: Math.round(between(random, -60_000, 60_000)),
   }));
   const ticket = { expireMs: pick(random, [20_000, 40_000]) };
-  const scope = { ...databasePlan({ hosts, ticket, items: [] }), kinds: KINDS, forgetful: [], spanMs: 15_000 };
+  const scope = {
+    ...databasePlan({ hosts, ticket, items: [] }),
+    kinds: KINDS,
+    forgetful: [],
+    spanMs: 15_000,
+  };
   const count = pick(random, [1, 2, 3, 4, 5, 6, 8, 12]);
   let atMs = FIRST_FAULT_MS;
   const items = Array.from({ length: count }, () => {
@@ -40,19 +68,38 @@ export function drawDrbdPlan(seed: number): Plan {
     const lasts = isFault(item) && MAY_LAST.has(item.kind) && (count === 1 || chance(random, 0.25));
     return lasts ? { ...item, forMs: LASTING_MS } : item;
   });
-  const plan = databasePlan({ hosts, ticket, items });
-  return { ...plan, seed, hasDrbd: true, latencyMs: pick(random, [0.2, 5, 40]), endsAtMs: plan.endsAtMs + 600_000 };
+  const plan = databasePlan({
+    hosts,
+    ticket,
+    items: withStoreFaults(random, hosts, items, scope.spanMs),
+  });
+  return {
+    ...plan,
+    seed,
+    hasDrbd: true,
+    latencyMs: pick(random, [0.2, 5, 40]),
+    endsAtMs: plan.endsAtMs + 600_000,
+  };
 }
 
 function drawItem(random: Random, scope: FaultScope, atMs: number, isOneOfMany: boolean): PlanItem {
   const [share, site] = [random.next(), pick(random, SITES)];
   const [victim, forMs] = [chance(random, 0.5) ? HOLDER : site, skewed(random, 1000, 60_000)];
-  const data = (trouble: string): PlanItem => ({ atMs, forMs, kind: 'data', trouble, host: victim });
+  const data = (trouble: string): PlanItem => ({
+    atMs,
+    forMs,
+    kind: 'data',
+    trouble,
+    host: victim,
+  });
   if (share < 0.18) return data('broken link');
   if (share < 0.3) return data('failed disk');
-  if (share < 0.42) return { atMs, forMs, kind: 'power-loss', host: victim, draw: random.nextU32() };
-  if (share < 0.52) return { atMs, forMs, kind: 'cut', from: [HOLDER], to: [OTHERS], isOneWay: false };
-  if (share < 0.62) return { atMs, kind: 'move', host: site, ticket: 'db', to: pick(random, SITES) };
+  if (share < 0.42)
+    return { atMs, forMs, kind: 'power-loss', host: victim, draw: random.nextU32() };
+  if (share < 0.52)
+    return { atMs, forMs, kind: 'cut', from: [HOLDER], to: [OTHERS], isOneWay: false };
+  if (share < 0.62)
+    return { atMs, kind: 'move', host: site, ticket: 'db', to: pick(random, SITES) };
   if (share < 0.82 || !isOneOfMany) return data(pick(random, Object.keys(drbdFaults)));
   if (share < 0.96) return { atMs, ...drawFault(random, scope) };
   return { atMs, ...drawGrant(random, scope, 'db'), isForced: true };

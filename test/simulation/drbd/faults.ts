@@ -12,7 +12,11 @@ export interface Troubled extends DrbdWorld {
 type DrbdFault = (world: Troubled, victim: Site) => (() => void) | undefined;
 
 /** Faults of one kind may overlap. */
-function hold({ lasting }: Troubled, key: string, apply: (isOn: boolean) => void = () => undefined) {
+function hold(
+  { lasting }: Troubled,
+  key: string,
+  apply: (isOn: boolean) => void = () => undefined,
+) {
   const count = (change: number): void => {
     lasting.set(key, (lasting.get(key) ?? 0) + change);
     apply(lasting.get(key) !== 0);
@@ -23,12 +27,14 @@ function hold({ lasting }: Troubled, key: string, apply: (isOn: boolean) => void
 
 export const drbdFaults = {
   'broken link': (world) => hold(world, 'link'),
-  'failed disk': (world, { name, node }) => hold(world, `disk ${name}`, (isOn) => (node.platter.isBroken = isOn)),
+  'failed disk': (world, { name, node }) =>
+    hold(world, `disk ${name}`, (isOn) => (node.platter.isBroken = isOn)),
   'killed keeper': (_, site) => void (site.keeper = null),
   'hung keeper': (_, { keeper }) => void (keeper && (keeper.isHung = true)),
   'killed handler': (world, site) => {
-    world.ring.time.after(10_000, () => site.handlers.splice(0).forEach((end) => end(false)));
-    return hold(world, 'handlers');
+    site.handlers.splice(0).forEach((end) => end(false));
+    world.ring.time.after(20_000, hold(world, 'handlers'));
+    return undefined;
   },
   'stopped resource': (world, site) =>
     hold(world, `resource ${site.name}`, (isOn) => {
@@ -40,10 +46,21 @@ export const drbdFaults = {
   'split brain by hand': (world, { name, node }) => {
     const { running, member } = hostOf(world.ring, name);
     const peer = world.kernels.peerOf(node);
-    const isBehind = running?.member.tickets.get(world.ticket)?.state.copies?.behind.includes(member.id);
-    if (isBehind !== true || node.link === 'Connected' || node.disk !== 'UpToDate' || peer.peerDisk !== 'Outdated') return undefined;
+    const isBehind = running?.member.tickets
+      .get(world.ticket)
+      ?.state.copies?.behind.includes(member.id);
+    if (
+      isBehind !== true ||
+      node.link === 'Connected' ||
+      node.disk !== 'UpToDate' ||
+      peer.peerDisk !== 'Outdated'
+    )
+      return undefined;
     world.kernels.note(node, 'is promoted by hand');
-    Object.assign(node.platter, { generation: extend(node.platter.generation), writes: extend(node.platter.writes) });
+    Object.assign(node.platter, {
+      generation: extend(node.platter.generation),
+      writes: extend(node.platter.writes),
+    });
     return undefined;
   },
 } satisfies Record<string, DrbdFault>;

@@ -2,10 +2,20 @@
 import type { KeeperReport } from '../../../core/ring/member/keeper-report.ts';
 import { stableReportText } from '../../../core/ring/member/keeper-report.ts';
 import type { KeeperView } from '../../../core/ring/member/keeper-requests.ts';
-import { newMemory, type KeeperFacts, type KeeperMemory } from '../../../site/data/drbd/decide/facts.ts';
+import {
+  newMemory,
+  type KeeperFacts,
+  type KeeperMemory,
+} from '../../../site/data/drbd/decide/facts.ts';
 import { ringRecordOf, type RingRecord } from '../../../site/data/drbd/decide/ring-record.ts';
 import { stateIn } from '../../../site/data/drbd/decide/state.ts';
-import { afterStored, ROUND_MS, stepKeeper, VALID_MS, type KeeperStep } from '../../../site/data/drbd/decide/step.ts';
+import {
+  afterStored,
+  PAUSE_MS,
+  stepKeeper,
+  VALID_MS,
+  type KeeperStep,
+} from '../../../site/data/drbd/decide/step.ts';
 import { resourceOf } from '../../../site/simulation/engine/embedded/site-document.ts';
 import type { Due } from '../../../site/simulation/engine/events.ts';
 import { bootMs } from '../../../site/simulation/engine/host-clock.ts';
@@ -49,7 +59,11 @@ export interface Site {
   isServing: boolean;
   /** A stop of the service that has begun, and what follows it. */
   stop: { readonly sinceMs: number; isDue: boolean; takesDown: boolean } | null;
-  action: { readonly kind: 'start' | 'promote'; readonly end: (isDone: boolean) => void; isBusy?: boolean } | null;
+  action: {
+    readonly kind: 'start' | 'promote';
+    readonly end: (isDone: boolean) => void;
+    isBusy?: boolean;
+  } | null;
 }
 
 export const createSite = (node: Node): Site => ({
@@ -80,8 +94,13 @@ export function modelOf(world: DrbdWorld, site: Site): ServiceModel {
       return () => end(false);
     },
     lower: (kind) => {
-      const stop = (site.stop ??= { sinceMs: world.ring.time.nowMs(), isDue: false, takesDown: false });
-      return () => void Object.assign(stop, { isDue: true, takesDown: stop.takesDown || kind === 'stop' });
+      const stop = (site.stop ??= {
+        sinceMs: world.ring.time.nowMs(),
+        isDue: false,
+        takesDown: false,
+      });
+      return () =>
+        void Object.assign(stop, { isDue: true, takesDown: stop.takesDown || kind === 'stop' });
     },
     kill: () => {
       site.action?.end(false);
@@ -92,7 +111,11 @@ export function modelOf(world: DrbdWorld, site: Site): ServiceModel {
     monitor: () => {
       ensureKeeper(world, site);
       // The service fails when its writes do, or when it is killed.
-      return site.phase !== 'promoted' || site.stop !== null || (site.isServing && verdict() !== 'failed');
+      return (
+        site.phase !== 'promoted' ||
+        site.stop !== null ||
+        (site.isServing && verdict() !== 'failed')
+      );
     },
     score: () => (verdict() === 'declines' || verdict() === 'failed' ? '-INFINITY' : '1000'),
     isDisabled: () => site.isDisabled,
@@ -183,8 +206,6 @@ function sleep(world: DrbdWorld, site: Site, keeper: Keeper, spanMs: number): vo
   keeper.due = time.after(spanMs, () => round(world, site, keeper));
 }
 
-const SOON_MS = 300;
-
 function round(world: DrbdWorld, site: Site, keeper: Keeper): void {
   const isAlive = (): boolean => site.keeper === keeper && !keeper.isHung;
   if (!isAlive()) return;
@@ -193,22 +214,35 @@ function round(world: DrbdWorld, site: Site, keeper: Keeper): void {
   const text = JSON.stringify({ ticket: world.ticket, report });
   world.ask(site, { command: 'keeper', text }, (answer) => {
     if (!isAlive()) return;
-    const ring = answer?.form === 'text' ? ringRecordOf(JSON.parse(answer.text) as KeeperView) : null;
+    const ring =
+      answer?.form === 'text' ? ringRecordOf(JSON.parse(answer.text) as KeeperView) : null;
     const [handlers, facts] = [[...site.handlers], factsOf(world, site, ring)];
     const step = stepKeeper(keeper.memory, facts);
     const validUntilMs = world.ring.time.nowMs() + VALID_MS;
-    Object.assign(keeper, { memory: step.memory, unsent: step.report, last: step, answered: site.phase, validUntilMs });
-    perform(world, site, step, handlers);
-    const hasNews = ring !== null && (report === undefined || stableReportText(report) !== stableReportText(step.report));
-    const isUrgent = facts.isFenceAsked || facts.phase === 'promote' || step.history.isProven !== facts.isProven;
-    const { change } = step;
-    if (change === null) return sleep(world, site, keeper, hasNews ? 20 : isUrgent ? SOON_MS : ROUND_MS);
-    world.kernels.note(site.node, `asks to store ${change.kind}`);
-    world.ask(site, { command: 'change-copy', wanted: change, token: step.memory.token }, (stored) => {
-      const isStored = stored?.form === 'ticket' && stored.result === 'success';
-      if (isStored) keeper.memory = afterStored(keeper.memory, change);
-      sleep(world, site, keeper, isStored ? 20 : SOON_MS);
+    Object.assign(keeper, {
+      memory: step.memory,
+      unsent: step.report,
+      last: step,
+      answered: site.phase,
+      validUntilMs,
     });
+    perform(world, site, step, handlers);
+    const hasNews =
+      ring !== null &&
+      (report === undefined || stableReportText(report) !== stableReportText(step.report));
+    const isAgain = hasNews || step.history.isProven !== facts.isProven;
+    const { change } = step;
+    if (change === null) return sleep(world, site, keeper, isAgain ? 20 : step.pauseMs);
+    world.kernels.note(site.node, `asks to store ${change.kind}`);
+    world.ask(
+      site,
+      { command: 'change-copy', wanted: change, token: step.memory.token },
+      (stored) => {
+        const isStored = stored?.form === 'ticket' && stored.result === 'success';
+        if (isStored) keeper.memory = afterStored(keeper.memory, change);
+        sleep(world, site, keeper, isStored ? 20 : PAUSE_MS.urgent);
+      },
+    );
   });
 }
 
@@ -223,6 +257,7 @@ const factsOf = (world: DrbdWorld, site: Site, ring: RingRecord | null): KeeperF
   ring,
   isFenceAsked: site.handlers.length > 0,
   misconfiguration: null,
+  unreadable: null,
   isProven: site.isProven,
   isIntact: site.notes.isIntact,
   isReplacing: site.isReplacing,
@@ -231,7 +266,12 @@ const factsOf = (world: DrbdWorld, site: Site, ring: RingRecord | null): KeeperF
   failures: [],
 });
 
-function perform({ kernels, ring }: DrbdWorld, site: Site, step: KeeperStep, handlers: Site['handlers']): void {
+function perform(
+  { kernels, ring }: DrbdWorld,
+  site: Site,
+  step: KeeperStep,
+  handlers: Site['handlers'],
+): void {
   const { node } = site;
   const { history, fence, writes, repair } = step;
   site.notes = { stopsAtMs: step.memory.stopsAtMs, isIntact: history.isIntact };

@@ -2,8 +2,8 @@
 import { misusedBecause, type Call } from '../../../../core/cli/terminal/command.ts';
 import { tellErrors, type Terminal } from '../../../../core/cli/terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../../core/client/exit-code.ts';
-import { runSteps } from '../../common/run-steps.ts';
-import { showStatus } from '../../common/status.ts';
+import { runSteps } from '../../any-kind/run-steps.ts';
+import { showStatus } from '../../any-kind/status.ts';
 import { hostOperation, type WorkFor } from '../operations/host-operation.ts';
 import { protect } from '../operations/protect.ts';
 import { release } from '../operations/release.ts';

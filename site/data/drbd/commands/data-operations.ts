@@ -5,8 +5,8 @@ import { collected, notCollected, type BundlePart } from '../../../../core/host/
 import { otherRelease } from '../../../../core/operations/apply/send-task.ts';
 import type { DataOperations } from '../../../../core/operations/data-kind.ts';
 import { nestedPorts, runOperation } from '../../../../core/operations/runner.ts';
-import { explainOutcome } from '../../common/outcome.ts';
-import { reasonOf } from '../../common/reason.ts';
+import { explainOutcome } from '../../any-kind/outcome.ts';
+import { reasonOf } from '../../any-kind/reason.ts';
 import { drbdInRingFile, ProtectTask, wantedDrbd, type DrbdSurvey } from '../apply/ring-file.ts';
 import { allSetups, type Setup } from '../host/notes.ts';
 import { eventsOf } from '../host/tools.ts';

@@ -27,6 +27,7 @@ export function describe(
     isProven: facts.isProven,
   };
   const role = drbd === null ? 'stopped' : drbd.isPrimary ? 'primary' : 'standby';
+  const unsafe = unsafeSettings(facts);
   const hindrance = isUnusable ? splitBrain(resource) : (refusal ?? disconnection(facts));
   return {
     resource: facts.id,
@@ -38,8 +39,12 @@ export function describe(
       note: JSON.stringify(note),
     },
     ...(outage === null ? {} : { outage }),
-    obstacles: [...(hindrance === null ? [] : [hindrance]), ...unchecked(facts)],
-    warnings: warningsOf(facts),
+    obstacles: [
+      ...(hindrance === null ? [] : [hindrance]),
+      ...unchecked(facts),
+      ...(role === 'primary' ? [] : unsafe),
+    ],
+    warnings: [...warningsOf(facts), ...(role === 'primary' ? unsafe : [])],
     replicas: replicasOf(facts, isUnusable),
   };
 }
@@ -76,15 +81,20 @@ function unchecked({ ring, ticket, resource }: KeeperFacts): readonly Obstacle[]
   return [{ code: 'copy-unchecked', message }];
 }
 
+function unsafeSettings(facts: KeeperFacts): readonly Obstacle[] {
+  const { misconfiguration, unreadable, ticket, resource } = facts;
+  const code = 'database-misconfigured';
+  if (misconfiguration === null)
+    return unreadable === null
+      ? []
+      : [{ code, message: `DRBD cannot run its handler; correct its files: ${unreadable}` }];
+  const message = `${resource} can acknowledge writes that the other site lacks; ${misconfiguration}`;
+  return [{ code, message, next: `geo drbd protect ${ticket} ${resource}` }];
+}
+
 function warningsOf(facts: KeeperFacts): Obstacle[] {
-  const { drbd, misconfiguration, failures, ticket, resource } = facts;
+  const { drbd, failures } = facts;
   const warnings = failures.map((message): Obstacle => ({ code: 'keeper-failing', message }));
-  if (misconfiguration !== null)
-    warnings.push({
-      code: 'database-misconfigured',
-      message: `${resource} can acknowledge writes that the other site lacks: ${misconfiguration}`,
-      next: `geo drbd protect ${ticket} ${resource}`,
-    });
   if (drbd?.isPrimary === true && drbd.hasData && drbd.disk === 'Diskless')
     warnings.push(failedDisk(facts, ', so the service depends on the disk of the other site'));
   return warnings;

@@ -31,6 +31,8 @@ export interface KeeperFacts extends DiskHistory {
   readonly isFenceAsked: boolean;
   /** Why DRBD could acknowledge writes that the peer lacks, without asking first; null: its settings are safe. */
   readonly misconfiguration: string | null;
+  /** Why `drbdadm` cannot read the resource, so that it could not run the handler either. */
+  readonly unreadable: string | null;
   /** An operator has asked to replace the data of this site. */
   readonly isReplacing: boolean;
   /** A repair is still running. */

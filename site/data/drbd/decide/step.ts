@@ -30,10 +30,11 @@ export interface KeeperStep {
   /** For the agent. `force`: promote, although DRBD does not know that the disk is up to date. */
   readonly verdict: 'waits' | 'promote' | 'force' | 'declines' | 'failed';
   readonly report: KeeperReport;
+  readonly pauseMs: number;
 }
 
-/** Between two rounds, unless something happens. */
-export const ROUND_MS = 2000;
+/** Between two rounds, unless something happens: while somebody waits, while the data has only one copy, and otherwise. */
+export const PAUSE_MS = { urgent: 300, degraded: 2000, calm: 5000 } as const;
 /** The agent and the handler replace a keeper that has not finished a round for this long. */
 export const VALID_MS = 30_000;
 /** The handler has not started by then, or has been killed. */
@@ -65,7 +66,15 @@ export function stepKeeper(before: KeeperMemory, facts: KeeperFacts): KeeperStep
     repair,
     verdict: verdictOf(facts, { mayWrite, isRefused: refusal !== null }),
     report: describe(memory, { ...facts, ...history }, refusal),
+    pauseMs: pauseOf(facts),
   };
+}
+
+function pauseOf({ drbd, ring, phase, isFenceAsked }: KeeperFacts): number {
+  if (isFenceAsked || phase === 'promote') return PAUSE_MS.urgent;
+  const isRecorded =
+    ring !== null && [ring.self, ...ring.others].every(({ isBehind }) => !isBehind);
+  return isRecorded && drbd !== null && isInSync(drbd) ? PAUSE_MS.calm : PAUSE_MS.degraded;
 }
 
 type Held = KeeperFacts & { readonly drbd: DrbdState; readonly ring: RingRecord };

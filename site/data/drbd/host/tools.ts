@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { programFolder } from '../../../../core/daemon/process/program.ts';
+import { runBounded, type ProgramEnd } from '../../../../core/host/bounded-program.ts';
 import { askTool, awaitTool, type ToolAnswer } from '../../../../core/host/system-tool.ts';
 import {
   configuredSettings,
@@ -43,12 +44,22 @@ export const versionOfDrbd = (): string =>
     ? (/^version: (\S+)/.exec(readFileSync('/proc/drbd', 'utf8'))?.[1] ?? '')
     : ask('modinfo', '--field', 'version', 'drbd').trim();
 
-export const eventsOf = (resource: string): string =>
-  ask('drbdsetup', 'events2', '--now', '--statistics', resource);
+const EVENTS = ['events2', '--now', '--statistics'] as const;
+
+export const eventsOf = (resource: string): string => ask('drbdsetup', ...EVENTS, resource);
 
 /** null: the resource is down. */
 export const stateOf = (resource: string): DrbdState | null =>
   isLoaded() ? stateIn(eventsOf(resource)) : null;
+
+/** The same for a process that asks every few seconds, and so should not fork itself. */
+export async function pollState(resource: string): Promise<DrbdState | null> {
+  if (!isLoaded()) return null;
+  const limits = { timeoutMs: ASK_MS, graceMs: 0, outputCharactersMax: 1 << 20, isFrequent: true };
+  const program = { file: 'drbdsetup', args: [...EVENTS, resource], environment: process.env };
+  const end = await new Promise<ProgramEnd>((done) => runBounded({ ...program, ...limits }, done));
+  return stateIn(end.kind === 'ended' ? end.stdout : '');
+}
 
 const dryRun = (verb: string, resource: string): string =>
   ask('drbdadm', '--dry-run', verb, resource);

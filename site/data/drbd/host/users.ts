@@ -1,8 +1,6 @@
 /** Finds what could still tell a client that a write to a DRBD device has succeeded. It reads only what the kernel has in memory. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 
-const DRBD_MAJOR = 147;
-
 /** Processes and devices come and go. */
 function orElse<T>(read: () => T, otherwise: T): T {
   try {
@@ -42,9 +40,9 @@ const mountsOf = (pid: string): readonly Mount[] =>
     options,
   }));
 
-/** These minors, and the volumes, loop devices and file systems on top of them. Btrfs and overlays have device numbers of their own. */
-function devicesOn(minors: readonly string[]): ReadonlySet<string> {
-  const devices = new Set(minors.map((minor) => `${String(DRBD_MAJOR)}:${minor}`));
+/** These devices, and the volumes, loop devices and file systems on top of them. Btrfs and overlays have device numbers of their own. */
+function devicesOn(bases: readonly string[]): ReadonlySet<string> {
+  const devices = new Set(bases);
   const mounts = mountsOf('self');
   const numberOf = (name: string): string => text(`/sys/class/block/${name}/dev`).trim();
   const above = (device: string): readonly string[] => {
@@ -74,7 +72,10 @@ function uses(pid: string, devices: ReadonlySet<string>): boolean {
     const [, id = ''] = /^mnt_id:\s*(\d+)/m.exec(text(`/proc/${pid}/fdinfo/${fd}`)) ?? [];
     const { device = '', point = '' } = mounts.get(id) ?? {};
     // A stat outside /dev could hang.
-    return devices.has(/^\/dev(?:\/|$)/.test(point) ? deviceAt(`/proc/${pid}/fd/${fd}`) : device);
+    return (
+      devices.has(device) ||
+      (/^\/dev(?:\/|$)/.test(point) && devices.has(deviceAt(`/proc/${pid}/fd/${fd}`)))
+    );
   });
 }
 
@@ -84,9 +85,9 @@ const maps = (pid: string, devices: ReadonlySet<string>): boolean =>
     devices.has(numbers.map((one) => Number.parseInt(one, 16)).join(':')),
   );
 
-/** The processes that have one of these minors open, or a file on it. */
-export function processesUsing(minors: readonly string[]): readonly number[] {
-  const devices = devicesOn(minors);
+/** The processes that have one of these devices open, or a file on it. Each is `MAJOR:MINOR`. */
+export function processesUsing(bases: readonly string[]): readonly number[] {
+  const devices = devicesOn(bases);
   const others = list('/proc').filter((pid) => Number(pid) > 1 && Number(pid) !== process.pid);
   return others.filter((pid) => uses(pid, devices) || maps(pid, devices)).map(Number);
 }

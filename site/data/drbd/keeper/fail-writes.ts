@@ -5,6 +5,7 @@ import type { DrbdState } from '../decide/state.ts';
 import { ask, eventsOf, stateOf } from '../host/tools.ts';
 import { processesUsing, serverInKernel } from '../host/users.ts';
 
+const DRBD_MAJOR = '147';
 const DETACH_MS = 10_000;
 
 /** `onDetached` is called if the keeper has detached a disk that was up to date. */
@@ -15,8 +16,10 @@ export async function failWrites(
   onDetached: () => void,
 ): Promise<void> {
   const minors = volumes.map(({ minor }) => minor);
+  const killUsers = (): boolean =>
+    killAll(() => processesUsing(minors.map((minor) => `${DRBD_MAJOR}:${minor}`)));
   if (!version.startsWith('8.')) {
-    killAll(() => processesUsing(minors));
+    killUsers();
     return void ask('drbdsetup', 'secondary', '--force', resource);
   }
   // DRBD 8.4 reports a suspended write as a success if the local disk has it, even after a detach. Nobody may be left to hear that.
@@ -25,8 +28,7 @@ export async function failWrites(
     throw new Error(
       `the suspended writes of ${resource} cannot be ended, because ${server} could acknowledge them; restore the link of DRBD or the quorum, or reset this host`,
     );
-  if (!killAll(() => processesUsing(minors)))
-    throw new Error(`cannot kill all processes that use ${resource}`);
+  if (!killUsers()) throw new Error(`cannot kill all processes that use ${resource}`);
   disconnect(resource);
   const before = stateOf(resource);
   for (const { minor, disk } of before?.volumes ?? [])

@@ -3,20 +3,18 @@ import { statSync, watch } from 'node:fs';
 import { runBounded } from '../../../../core/host/bounded-program.ts';
 import { systemLog } from '../../../../core/host/system-log.ts';
 import { stableReportText, type KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
-import { reasonOf } from '../../common/reason.ts';
+import { reasonOf } from '../../any-kind/reason.ts';
 import { newMemory, type KeeperFacts, type KeeperMemory } from '../decide/facts.ts';
 import type { Repair } from '../decide/repair.ts';
 import { faultText } from '../decide/settings.ts';
 import type { DrbdState } from '../decide/state.ts';
-import { afterStored, ROUND_MS, stepKeeper, VALID_MS, type KeeperStep } from '../decide/step.ts';
+import { afterStored, PAUSE_MS, stepKeeper, VALID_MS, type KeeperStep } from '../decide/step.ts';
 import * as notes from '../host/notes.ts';
-import { configurationOf, run, runningFaults, stateOf, versionOfDrbd } from '../host/tools.ts';
+import { configurationOf, pollState, run, runningFaults, versionOfDrbd } from '../host/tools.ts';
 import { failWrites, resumeWrites } from './fail-writes.ts';
 import { hereOf, linkToRing, type RingLink } from './ring-link.ts';
 
-const CHECK_SETTINGS_MS = 30_000;
-/** After a failure, and while the agent or a handler waits. */
-const SOON_MS = 300;
+const CHECK_SETTINGS_MS = 60_000;
 
 interface Keeper extends notes.Setup {
   readonly stateDir: string;
@@ -64,14 +62,15 @@ function checkSettings(keeper: Keeper, drbd: DrbdState | null, nowMs: number): v
     faults = runningFaults(keeper.resource).map(faultText);
     faults = [...faults, ...configurationOf(keeper.resource).faults.map(faultText)];
   } catch (thrown) {
-    failure = `cannot check the settings: ${reasonOf(thrown)}`;
+    failure = reasonOf(thrown);
   }
   const [fault = null] = faults;
-  const dueMs = nowMs + ((fault ?? failure) === null ? CHECK_SETTINGS_MS : 2 * ROUND_MS);
+  const dueMs = nowMs + ((fault ?? failure) === null ? CHECK_SETTINGS_MS : PAUSE_MS.calm);
   keeper.settings = { dueMs, fault, failure };
 }
 
-async function round(keeper: Keeper): Promise<boolean> {
+/** Returns the pause before the next one. */
+async function round(keeper: Keeper): Promise<number> {
   const { resource, report: sent } = keeper;
   // A keeper that has stopped deciding must fall silent.
   keeper.report = null;
@@ -81,7 +80,7 @@ async function round(keeper: Keeper): Promise<boolean> {
   );
   const [nowMs, handlers] = [notes.sinceBootMs(), notes.waitingHandlers(resource)];
   const phase = notes.readNote(resource, 'phase') || 'standby';
-  const drbd = stateOf(resource);
+  const drbd = await pollState(resource);
   if (handlers.length === 0) checkSettings(keeper, drbd, nowMs);
   const { settings, repairFailures } = keeper;
   const facts: KeeperFacts = {
@@ -93,15 +92,14 @@ async function round(keeper: Keeper): Promise<boolean> {
     ring,
     isFenceAsked: handlers.length > 0,
     misconfiguration: settings.fault,
+    unreadable: settings.failure,
     isProven: notes.isProven(keeper.stateDir, resource),
     isIntact: notes.readNote(resource, 'intact') !== null,
     isReplacing: nowMs < Number(notes.readNote(resource, 'replace')),
     attachFailure: repairFailures.attach ?? null,
-    failures: [
-      keeper.failure,
-      settings.failure,
-      drbd?.link === 'alone' && repairFailures.connect,
-    ].filter((one) => typeof one === 'string'),
+    failures: [keeper.failure, drbd?.link === 'alone' && repairFailures.connect].filter(
+      (one) => typeof one === 'string',
+    ),
   };
   const step = stepKeeper(keeper.memory, facts);
   [keeper.memory, keeper.report] = [step.memory, step.report];
@@ -110,16 +108,17 @@ async function round(keeper: Keeper): Promise<boolean> {
   await perform(keeper, step, facts);
   const hasNews = sent === null || stableReportText(sent) !== stableReportText(step.report);
   if (step.change !== null || (hasNews && ring !== null)) onNews();
-  return facts.isFenceAsked || facts.phase === 'promote';
+  return step.pauseMs;
 }
 
 function publish(keeper: Keeper, { verdict, report, memory }: KeeperStep, phase: string): void {
   const { resource } = keeper;
   const [reason = ''] = report.obstacles.map(({ message }) => message.replaceAll('\n', ' '));
+  const { role } = report.summary.database;
   // After an upgrade, it keeps working until it is replaced.
   const untilS =
     identityOfProgram() === keeper.program ? Math.ceil((notes.sinceBootMs() + VALID_MS) / 1000) : 0;
-  notes.writeNote(resource, 'state', [process.pid, untilS, verdict, phase, reason].join(' '));
+  notes.writeNote(resource, 'state', [process.pid, untilS, verdict, phase, role, reason].join(' '));
   notes.writeNote(resource, 'stops', memory.stopsAtMs === null ? null : String(memory.stopsAtMs));
   say(keeper, 'obstacle', reason.replace(/, and is \d+ %.*/, ''));
   say(keeper, 'outage', report.outage ?? '');
@@ -219,13 +218,17 @@ async function keep(setup: notes.Setup): Promise<void> {
   watchForChanges(setup.resource);
   while (notes.setupOf(setup.resource) !== null) {
     isWoken = false;
-    const isUrgent = await round(keeper).then(
-      (is) => ((keeper.failure = null), is),
-      (thrown: unknown) => ((keeper.failure = reasonOf(thrown)), (isWoken = false), true),
+    const pauseMs = await round(keeper).then(
+      (ms) => ((keeper.failure = null), ms),
+      (thrown: unknown) => (
+        (keeper.failure = reasonOf(thrown)),
+        (isWoken = false),
+        PAUSE_MS.urgent
+      ),
     );
     say(keeper, 'failure', keeper.failure ?? '');
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, isWoken ? 0 : isUrgent ? SOON_MS : ROUND_MS);
+      const timer = setTimeout(resolve, isWoken ? 0 : pauseMs);
       wake = () => (clearTimeout(timer), resolve());
     });
   }

@@ -13,8 +13,8 @@ import { untilIdle } from '../../../../core/client/cluster/wait-until-idle.ts';
 import { addColocation } from '../../../../core/cluster/cib/edit/colocation-constraint.ts';
 import { conclude, startFindings } from '../../../../core/cluster/cib/edit/document.ts';
 import { writeXml, type XmlElement } from '../../../../core/cluster/xml/element.ts';
-import { onlyOnThisNode } from '../../common/own-site.ts';
-import { messageOf } from '../../common/reason.ts';
+import { onlyOnThisNode } from '../../any-kind/own-site.ts';
+import { messageOf } from '../../any-kind/reason.ts';
 import { drbdId } from '../apply/ring-file.ts';
 import { must, WAIT_MS, type OwnSite } from './host-operation.ts';
 

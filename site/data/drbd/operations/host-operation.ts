@@ -6,9 +6,9 @@ import type { OwnRing } from '../../../../core/client/here/own-ring.ts';
 import { pollUntil, type OperationContext } from '../../../../core/operations/context.ts';
 import { interrupted, type Operation } from '../../../../core/operations/runner.ts';
 import type { KeeperView } from '../../../../core/ring/member/keeper-requests.ts';
-import type { DatabasePlan } from '../../common/outcome.ts';
-import { ownSite } from '../../common/own-site.ts';
-import { messageOf, reasonOf, type Refusal } from '../../common/reason.ts';
+import type { DatabasePlan } from '../../any-kind/outcome.ts';
+import { ownSite } from '../../any-kind/own-site.ts';
+import { messageOf, reasonOf, type Refusal } from '../../any-kind/reason.ts';
 
 export interface OwnSite {
   readonly context: OperationContext;

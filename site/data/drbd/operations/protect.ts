@@ -1,7 +1,7 @@
 /** Ties a DRBD resource of this host to a ticket. It never changes the data, and never stops a service that uses it. */
 import { warning, type Problem } from '../../../../core/base/problem.ts';
-import { requestOwnTicket } from '../../common/own-site.ts';
-import { reasonOf } from '../../common/reason.ts';
+import { requestOwnTicket } from '../../any-kind/own-site.ts';
+import { reasonOf } from '../../any-kind/reason.ts';
 import { drbdId } from '../apply/ring-file.ts';
 import { faultText, TWO_SITES } from '../decide/settings.ts';
 import { readNote, writeNote } from '../host/notes.ts';

@@ -1,7 +1,7 @@
 /** Reads a DRBD resource of this host, and finds what its file lacks. */
 import { readFileSync, statSync } from 'node:fs';
 import { writeFileAtomic } from '../../../../core/host/atomic-file.ts';
-import { reasonOf } from '../../common/reason.ts';
+import { reasonOf } from '../../any-kind/reason.ts';
 import { faultText, lineText, NAME_FORM, unsupported, withLine } from '../decide/settings.ts';
 import type { DrbdState } from '../decide/state.ts';
 import {

@@ -1,8 +1,8 @@
 /** What the commands of `geo postgres` share: the ticket as their first argument, and how they print steps and failures. */
 import { exitCode, type ExitCode } from '../../../../core/client/exit-code.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
-import type { DatabasePlan } from '../../common/outcome.ts';
-import { runSteps } from '../../common/run-steps.ts';
+import type { DatabasePlan } from '../../any-kind/outcome.ts';
+import { runSteps } from '../../any-kind/run-steps.ts';
 import { PostgresFailure, problemsIn } from '../server/failure.ts';
 import type { Operation } from '../../../../core/operations/runner.ts';
 import { type Call, misusedBecause } from '../../../../core/cli/terminal/command.ts';

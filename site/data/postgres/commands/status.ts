@@ -2,7 +2,7 @@
 import type { Call } from '../../../../core/cli/terminal/command.ts';
 import type { Terminal } from '../../../../core/cli/terminal/terminal.ts';
 import type { ExitCode } from '../../../../core/client/exit-code.ts';
-import { showStatus } from '../../common/status.ts';
+import { showStatus } from '../../any-kind/status.ts';
 import { detailsOf } from '../documents/details.ts';
 
 export const postgresStatus = (call: Call, terminal: Terminal): Promise<ExitCode> =>

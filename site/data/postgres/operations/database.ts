@@ -7,9 +7,9 @@ import { type PostgresRecord, readRecord } from '../server/record.ts';
 import type { CopiesDocument } from '../../../../core/ring/member/copies-document.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import { interrupted, type Operation } from '../../../../core/operations/runner.ts';
-import type { DatabasePlan } from '../../common/outcome.ts';
-import { messageOf, type Refusal } from '../../common/reason.ts';
-import { ownSite } from '../../common/own-site.ts';
+import type { DatabasePlan } from '../../any-kind/outcome.ts';
+import { messageOf, type Refusal } from '../../any-kind/reason.ts';
+import { ownSite } from '../../any-kind/own-site.ts';
 
 export interface Database extends CopyAsker {
   readonly ring: OwnRing;

@@ -12,7 +12,7 @@ import { memberAt, type OperationContext } from '../../../../core/operations/con
 import type { Step } from '../../../../core/operations/plan.ts';
 import type { Operation } from '../../../../core/operations/runner.ts';
 import { databaseOperation, openDatabase, type Database } from './database.ts';
-import type { DatabasePlan } from '../../common/outcome.ts';
+import type { DatabasePlan } from '../../any-kind/outcome.ts';
 
 /** The database, while an operation works on the server of this host. */
 export interface LocalDatabase extends Database {

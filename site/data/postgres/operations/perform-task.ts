@@ -7,7 +7,7 @@ import { nestedPorts, runOperation, type Operation } from '../../../../core/oper
 import { otherRelease } from '../../../../core/operations/apply/send-task.ts';
 import { completeTrust } from '../../../../core/operations/trust/complete-trust.ts';
 import { DatabaseTask } from '../documents/apply.ts';
-import { explainOutcome } from '../../common/outcome.ts';
+import { explainOutcome } from '../../any-kind/outcome.ts';
 import { keepersOf } from './keepers.ts';
 import { setUpPrimary } from './primary.ts';
 import { changeSettings, restartServers } from './settings.ts';

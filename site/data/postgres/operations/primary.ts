@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import type { PostgresOffer, SharedSecret } from '../../../../core/api/postgres-offer.ts';
 import { bytesOfSize } from '../../../../core/base/byte-size.ts';
 import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
-import { requestOwnTicket } from '../../common/own-site.ts';
+import { requestOwnTicket } from '../../any-kind/own-site.ts';
 import { SENDERS_MIN } from '../server/configuration.ts';
 import { type PostgresRecord, writeRecord } from '../server/record.ts';
 import { STANDBY_SIGNAL, configured, hasFile, postmasterOf, waitFor } from '../server/server.ts';

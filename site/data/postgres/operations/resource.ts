@@ -16,7 +16,7 @@ import { findResource } from '../../../../core/cluster/cib/edit/document.ts';
 import { disableResources, enableResources } from '../../../../core/cluster/cib/edit/meta.ts';
 import { updateResource } from '../../../../core/cluster/cib/edit/update-resource.ts';
 import { attribute, descendantsNamed } from '../../../../core/cluster/xml/element.ts';
-import { onlyOnThisNode } from '../../common/own-site.ts';
+import { onlyOnThisNode } from '../../any-kind/own-site.ts';
 import { must } from './database.ts';
 import type { FoundServer } from './find-server.ts';
 import type { HostStep, LocalDatabase } from './host-steps.ts';

@@ -4,7 +4,7 @@ import type { OperationContext } from '../../../../core/operations/context.ts';
 import type { DataOperations } from '../../../../core/operations/data-kind.ts';
 import { nestedPorts, runOperation, type Operation } from '../../../../core/operations/runner.ts';
 import { databaseOperation, openDatabase, type Database } from './database.ts';
-import { explainOutcome, type DatabasePlan } from '../../common/outcome.ts';
+import { explainOutcome, type DatabasePlan } from '../../any-kind/outcome.ts';
 import { keepersOf, type Keepers } from './keepers.ts';
 import {
   planRotation,

@@ -14,7 +14,7 @@ import type { KeeperNote } from '../documents/notes.ts';
 import { poolerName, type Pooler } from '../documents/poolers.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { databaseOperation } from './database.ts';
-import { explainOutcome, type DatabasePlan } from '../../common/outcome.ts';
+import { explainOutcome, type DatabasePlan } from '../../any-kind/outcome.ts';
 import { keepersOf, type Keepers, type OpenKeepers } from './keepers.ts';
 import { requireScram } from './poolers.ts';
 

@@ -8,7 +8,7 @@ import type { SettingChanges } from '../server/replication-settings.ts';
 import { PostgresFailure, problemsIn } from '../server/failure.ts';
 import type { Operation } from '../../../../core/operations/runner.ts';
 import { databaseOperation } from './database.ts';
-import type { DatabasePlan } from '../../common/outcome.ts';
+import type { DatabasePlan } from '../../any-kind/outcome.ts';
 import { accepted, UnknownOutcome, type Keepers, type OpenKeepers } from './keepers.ts';
 import {
   planRestart,

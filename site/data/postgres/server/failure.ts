@@ -1,7 +1,7 @@
 /** The one kind of error that the code for PostgreSQL throws on purpose. Its problems are meant for the operator. */
 import type { Code } from '../../../../core/base/codes.ts';
 import { problem, type Problem } from '../../../../core/base/problem.ts';
-import { reasonOf } from '../../common/reason.ts';
+import { reasonOf } from '../../any-kind/reason.ts';
 
 export class PostgresFailure extends Error {
   readonly problems: readonly Problem[];

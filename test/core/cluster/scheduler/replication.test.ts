@@ -4,6 +4,7 @@ import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import {
   replicationDoubts,
   replicationWarnings,
+  unwatchedDrbd,
 } from '../../../../core/cluster/scheduler/ticket-loss/replication.ts';
 import { ok } from '../../../../core/base/problem.ts';
 import { instantOf } from '../../../../core/base/instant.ts';
@@ -134,4 +135,13 @@ test('an embedded site passes it on too, and its report refuses a move with code
   };
   expect(codesAfter(other)).toEqual(['resource-invalid', 'takeover-excluded']);
   expect(codesAfter(member.setup.self.id)).toEqual([]);
+});
+
+test.each([
+  ['linbit:drbd', {}, ['r0']],
+  ['linbit:drbd', { meta: 'assume-replicated=true' }, []],
+  ['geobooth:drbd', {}, []],
+])('%s with %j leaves these DRBD resources without a keeper: %j', (agent, setup, names) => {
+  const cib = cibWith(agent, { parameters: 'drbd_resource=r0', ...setup });
+  expect(unwatchedDrbd(cib, 'db')).toEqual(names);
 });

@@ -1,0 +1,72 @@
+/** What only a machine can show: a reset by the watchdog, a real boot, and a pause. It ends with a split brain that needs an operator. */
+import { beforeAll, expect, test } from 'vitest';
+import { describeWith } from '../support/requirements.ts';
+import {
+  expectProtected,
+  expectSafe,
+  expectStopped,
+  protectService,
+  STEP_MS,
+  type,
+  until,
+  untilCommits,
+  untilStatus,
+  useScene,
+  withoutDrbd,
+} from './scene.ts';
+
+describeWith(['root', 'qemu'], 'whole machines', () => {
+  const scene = useScene(withoutDrbd, (site) =>
+    site === 'paris' ? 'watchdog = /dev/watchdog\n' : '',
+  );
+  beforeAll(() => protectService(scene), STEP_MS);
+
+  test(
+    'the watchdog resets a holder whose daemon and guard hang',
+    { timeout: STEP_MS },
+    async () => {
+      const { paris, lyon } = scene.lab;
+      const bootId = () => paris.say('cat /proc/sys/kernel/random/boot_id', 20_000);
+      const before = await bootId();
+      await paris.say('pkill -STOP -f "^(boothd|geobooth-guard) "');
+      await expectSafe(scene, await untilCommits(scene, lyon));
+      expect(await until('paris to answer', bootId)).not.toBe(before);
+      scene.client.reconnect(paris);
+      await expectProtected(scene);
+    },
+  );
+
+  test(
+    'a holder that was paused acknowledges nothing after a failover',
+    { timeout: STEP_MS },
+    async () => {
+      const { paris, lyon } = scene.lab;
+      await lyon.pause();
+      await expectSafe(scene, await untilCommits(scene, paris));
+      await lyon.resume();
+      await until('lyon to stop', () => expectStopped(lyon).then(() => true));
+      // Its clock has stood still, and the ring accepts only ten minutes of difference.
+      await lyon.say(`date --set @${String(Math.round(Date.now() / 1000))}`);
+      expect(await expectProtected(scene)).toBe(paris);
+    },
+  );
+
+  test('after a forced grant, only an operator discards writes', { timeout: STEP_MS }, async () => {
+    const { lab, client } = scene;
+    await lab.lyon.say('geo move shop lyon');
+    await lab.cut(lab.lyon, 'data');
+    await untilStatus(scene, /UNPROTECTED: paris is behind/);
+    await untilCommits(scene, lab.lyon);
+    await lab.lyon.say('geo revoke shop');
+    await lab.paris.say('geo grant shop paris --force');
+    await untilCommits(scene, lab.paris);
+    const lost = await client.lostAt(lab.paris);
+    expect(lost).not.toEqual([]);
+    await lab.heal(lab.lyon, 'data');
+    await untilStatus(scene, /geo drbd standby shop --replace-data/);
+    expect(await lab.lyon.say('drbdadm dstate r0')).not.toMatch(/^Inconsistent/);
+    await type(scene, 'Split brain');
+    client.commits.splice(0, Infinity, ...client.commits.filter(({ id }) => !lost.includes(id)));
+    await expectProtected(scene);
+  });
+});

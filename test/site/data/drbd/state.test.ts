@@ -1,0 +1,82 @@
+/** How the output of drbdsetup is read. The lines are those of DRBD 8.4.11; DRBD 9 adds fields to them. */
+import { expect, test } from 'vitest';
+import { stateIn } from '../../../../site/data/drbd/decide/state.ts';
+
+const resource = (role = 'Primary', suspended = 'no') =>
+  `resource name:r0 role:${role} suspended:${suspended} write-ordering:flush`;
+const connection = (state: string) =>
+  `connection name:r0 peer-node-id:0 conn-name:peer connection:${state} role:Secondary`;
+const device = (disk: string, volume = 0, pending = 0) =>
+  `device name:r0 volume:${String(volume)} minor:${String(volume + 7)} disk:${disk} size:1000 read:1 written:2 upper-pending:${String(pending)} lower-pending:0`;
+const peer = (disk: string, volume = 0) =>
+  `peer-device name:r0 peer-node-id:0 volume:${String(volume)} replication:Established peer-disk:${disk} received:3 sent:4 out-of-sync:250 pending:9`;
+const read = (...lines: string[]) =>
+  stateIn([...lines, '-'].map((line) => `exists ${line}\n`).join(''));
+
+test.each([
+  [
+    'a mirrored primary',
+    [resource(), connection('Connected'), device('UpToDate'), peer('UpToDate')],
+    {
+      isPrimary: true,
+      suspension: null,
+      link: 'connected',
+      hasData: true,
+      pendingAt: null,
+      sizeBytes: 1_024_000,
+    },
+  ],
+  [
+    'suspended writes',
+    [
+      resource('Primary', 'fencing'),
+      connection('Connecting'),
+      device('UpToDate', 0, 1),
+      peer('DUnknown'),
+    ],
+    { suspension: 'fencing', link: 'waiting', peerDisk: null, pendingAt: 10 },
+  ],
+  [
+    'a resync',
+    [resource('Secondary'), connection('Connected'), device('Inconsistent'), peer('UpToDate')],
+    { disk: 'Inconsistent', hasData: true, outOfSyncBytes: 256_000 },
+  ],
+  [
+    'a disk that is failing',
+    [resource(), connection('StandAlone'), device('Failed'), peer('DUnknown')],
+    { disk: 'Diskless', link: 'alone', hasData: false },
+  ],
+  [
+    'a resource that has never connected',
+    [resource('Secondary'), device('Consistent')],
+    { link: 'alone', peerDisk: null },
+  ],
+  [
+    'two volumes, of which each site has lost one',
+    [
+      resource(),
+      connection('Connected'),
+      device('Diskless'),
+      device('UpToDate', 1),
+      peer('UpToDate'),
+      peer('Diskless', 1),
+    ],
+    {
+      disk: 'Diskless',
+      peerDisk: 'Diskless',
+      hasData: true,
+      volumes: [{ minor: '7' }, { minor: '8' }],
+    },
+  ],
+])('reads %s', (_, lines, state) => {
+  expect(read(...lines)).toMatchObject(state);
+});
+
+test('a resource without a device is down', () => {
+  expect([read(), read(resource())]).toEqual([null, null]);
+});
+
+test('output that is cut short is not taken for a resource that is down', () => {
+  expect(() => stateIn('')).toThrow();
+  expect(() => stateIn(`exists ${resource()}\n`)).toThrow();
+});

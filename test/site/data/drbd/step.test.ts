@@ -1,0 +1,242 @@
+/** The decisions of the keeper, one round at a time. The simulator's theme `drbd` plays them through. */
+import { describe, expect, test } from 'vitest';
+import { newMemory, type KeeperFacts } from '../../../../site/data/drbd/decide/facts.ts';
+import {
+  floorWithout,
+  type RingRecord,
+  type Site,
+} from '../../../../site/data/drbd/decide/ring-record.ts';
+import type { DrbdState } from '../../../../site/data/drbd/decide/state.ts';
+import { afterStored, stepKeeper } from '../../../../site/data/drbd/decide/step.ts';
+
+interface Situation extends Partial<Omit<KeeperFacts, 'drbd' | 'ring'>> {
+  drbd?: Partial<DrbdState>;
+  ring?: Partial<RingRecord> | null;
+  other?: Partial<Site>;
+}
+
+const note = { serves: false, isCurrent: true, isRefused: false, isProven: true };
+const siteAt = (address: string): Site => ({ address, isBehind: false, hasNoKeeper: false, note });
+
+/** By default, A is a healthy primary. */
+const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
+  nowMs: 1000,
+  ticket: 't',
+  id: 'drbd-t',
+  resource: 'r0',
+  version: '8.4.11',
+  phase: 'promoted',
+  isFenceAsked: false,
+  isProven: true,
+  isIntact: false,
+  isReplacing: false,
+  isRepairing: false,
+  misconfiguration: null,
+  unreadable: null,
+  attachFailure: null,
+  failures: [],
+  drbd: {
+    isPrimary: true,
+    suspension: null,
+    link: 'connected',
+    disk: 'UpToDate',
+    peerDisk: 'UpToDate',
+    hasData: true,
+    volumes: [],
+    sizeBytes: 100,
+    outOfSyncBytes: 0,
+    pendingAt: null,
+    ...drbd,
+  },
+  ring:
+    ring === null
+      ? null
+      : {
+          self: siteAt('A'),
+          others: [{ ...siteAt('B'), ...other }],
+          otherHolder: null,
+          token: 3,
+          stopsInMs: 30_000,
+          isProvisional: false,
+          isForced: false,
+          floor: floorWithout(null),
+          takesFloor: true,
+          ...ring,
+        },
+  ...rest,
+});
+
+/** The step for the last situation. A quorum stores every change. */
+function play(...situations: Situation[]) {
+  let [memory, step] = [newMemory(null), stepKeeper(newMemory(null), factsOf({}))];
+  for (const situation of situations) {
+    step = stepKeeper(memory, factsOf(situation));
+    memory = step.change === null ? step.memory : afterStored(step.memory, step.change);
+  }
+  return step;
+}
+
+const alone = { link: 'waiting', peerDisk: null } as const;
+const suspended = { drbd: { ...alone, suspension: 'fencing' }, isFenceAsked: true };
+const marked = { other: { isBehind: true } };
+const codesOf = ({ report }: ReturnType<typeof play>) => report.obstacles.map(({ code }) => code);
+
+describe('suspended writes', () => {
+  test('resume only after a quorum has confirmed the mark, even if the record has it already', () => {
+    const asked = { ...suspended, ...marked };
+    expect(play(asked)).toMatchObject({ change: { kind: 'behind', site: 'B' }, fence: null });
+    expect(play(asked, asked)).toMatchObject({ change: null, fence: 'fenced' });
+  });
+
+  test.each([
+    ['a request to clear it', marked],
+    ['another term', { ...suspended, ...marked, ring: { token: null, stopsInMs: null } }],
+  ])('need a new confirmation after %s', (_, between) => {
+    expect(play(suspended, between, { ...suspended, ...marked }).fence).toBeNull();
+  });
+
+  test('wait for a daemon that restarts, and fail when the resources begin to stop', () => {
+    const at = (nowMs: number) => play({}, { ...suspended, ring: null, nowMs });
+    expect(at(30_999)).toMatchObject({ fence: null, writes: null });
+    expect(at(31_000)).toMatchObject({ fence: 'refused', writes: 'fail' });
+  });
+
+  test('are resumed by the keeper if the handler is gone', () => {
+    const orphaned = { ...suspended, ...marked, isFenceAsked: false };
+    expect(play(orphaned, { ...orphaned, nowMs: 10_999 }).writes).toBeNull();
+    expect(play(orphaned, { ...orphaned, nowMs: 11_000 }).writes).toBe('resume');
+    const byHand = { ...orphaned, drbd: { ...alone, suspension: 'user' } };
+    expect(play(byHand, { ...byHand, nowMs: 11_000 }).writes).toBeNull();
+  });
+
+  test.each([
+    ['suspended writes', suspended, { ...suspended, nowMs: 3000 }, true],
+    [
+      'requests that stand still',
+      { drbd: { pendingAt: 5 } },
+      { drbd: { pendingAt: 5 }, nowMs: 21_000 },
+      true,
+    ],
+    ['a busy disk', { drbd: { pendingAt: 5 } }, { drbd: { pendingAt: 6 }, nowMs: 21_000 }, false],
+  ])('an outage is reported only where it is one: %s', (_, first, second, isDown) => {
+    expect(play(first, second).report.outage !== undefined).toBe(isDown);
+  });
+});
+
+test.each<[string, Situation, string | undefined]>([
+  ['both disks are in sync', marked, 'current'],
+  ['a handler still waits', { ...marked, isFenceAsked: true }, undefined],
+  ['the other keeper does not confirm it', { other: { isBehind: true, note: null } }, undefined],
+  ['the disk of the peer has failed', { drbd: { peerDisk: 'Diskless' } }, 'behind'],
+  ['the settings are unsafe', { misconfiguration: 'protocol is A' }, 'behind'],
+  ['its own disk has failed', { drbd: { disk: 'Diskless' } }, 'floor'],
+  [
+    'it has neither a disk nor a peer',
+    { drbd: { ...alone, disk: 'Diskless', hasData: false } },
+    undefined,
+  ],
+  [
+    'the service is switched off',
+    { phase: 'standby', drbd: { ...alone, isPrimary: false } },
+    undefined,
+  ],
+])('if %s, the holder stores the right change', (_, situation, kind) => {
+  expect(play(situation).change?.kind).toBe(kind);
+});
+
+test.each<[string, Situation, string]>([
+  ['an up-to-date disk', {}, 'promote'],
+  ['a disk that was attached without its peer', { drbd: { disk: 'Consistent' } }, 'declines'],
+  [
+    'one that the keeper has detached itself',
+    { drbd: { disk: 'Consistent' }, isIntact: true },
+    'force',
+  ],
+  [
+    'one that has failed while the service ran on',
+    { ring: { floor: floorWithout('A') } },
+    'declines',
+  ],
+  ['one that the ring has never seen', { ring: { floor: null } }, 'declines'],
+  ['an outdated disk', { drbd: { disk: 'Outdated' } }, 'declines'],
+  [
+    'an outdated disk that is forced',
+    { drbd: { disk: 'Outdated' }, ring: { isForced: true }, isProven: false },
+    'force',
+  ],
+  ['a forced disk whose history is not stored yet', { ring: { isForced: true } }, 'waits'],
+  [
+    'an inconsistent disk that is forced',
+    { drbd: { disk: 'Inconsistent' }, ring: { isForced: true } },
+    'declines',
+  ],
+])('judges a promotion without the peer, with %s', (_, situation, verdict) => {
+  const asked: Situation = {
+    ...situation,
+    ...marked,
+    phase: 'promote',
+    drbd: { ...alone, isPrimary: false, ...situation.drbd },
+  };
+  expect(play(asked, asked).verdict).toBe(verdict);
+});
+
+test('writes that were resumed by hand without a quorum are never discarded unasked', () => {
+  const resumed = { drbd: alone, ring: { token: null, stopsInMs: 0 } };
+  expect(play(resumed).history.isProven).toBe(false);
+  expect(play({ ...resumed, ...suspended }).history.isProven).toBe(true);
+});
+
+describe('a standby', () => {
+  const standby = (
+    drbd: Partial<DrbdState>,
+    holder = {},
+    rest: Situation = {},
+    isBehind = true,
+  ): Situation => ({
+    phase: 'standby',
+    drbd: { isPrimary: false, ...drbd },
+    ring: {
+      token: null,
+      stopsInMs: 0,
+      self: { ...siteAt('A'), isBehind },
+      otherHolder: { ...siteAt('B'), note: { ...note, serves: true, ...holder } },
+    },
+    ...rest,
+  });
+
+  test.each<[string, Situation, string[]]>([
+    ['in sync', standby({}), []],
+    ['not connected', standby(alone), ['copy-not-ready']],
+    ['not connected to a holder that cannot serve', standby(alone, { serves: false }), []],
+    ['in a resync', standby({ disk: 'Inconsistent' }), ['copy-not-ready']],
+    ['without a disk', standby({ disk: 'Diskless' }), ['disk-failed']],
+    [
+      'unable to run its handler',
+      standby({}, {}, { unreadable: 'a typo' }),
+      ['database-misconfigured'],
+    ],
+  ])('that is %s reports its obstacles', (_, situation, codes) => {
+    expect(codesOf(play(situation))).toEqual(codes);
+  });
+
+  const refused = { link: 'alone', peerDisk: null } as const;
+  test.each<[string, Situation, string]>([
+    ['is behind', standby(refused), 'connect-and-discard'],
+    ['is not behind', standby(refused, {}, {}, false), 'connect'],
+    ['has never been in sync', standby(refused, {}, { isProven: false }), 'connect'],
+    ['follows a holder that was forced', standby(refused, { isProven: false }), 'connect'],
+    [
+      'was told to give way',
+      standby(refused, { isProven: false }, { isReplacing: true }),
+      'connect-and-discard',
+    ],
+  ])('that %s connects in the right way', (_, situation, repair) => {
+    expect(play(situation, { ...situation, nowMs: 5000 }).repair).toBe(repair);
+  });
+
+  test('asks for an operator if DRBD keeps refusing it after a forced grant', () => {
+    expect(codesOf(play(standby(alone, { isProven: false, isRefused: true })))).toEqual([
+      'copy-unusable',
+    ]);
+  });
+});
