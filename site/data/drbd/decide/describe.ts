@@ -27,6 +27,7 @@ export function describe(
     isProven: facts.isProven,
   };
   const role = drbd === null ? 'stopped' : drbd.isPrimary ? 'primary' : 'standby';
+  const move = facts.ring?.move ?? null;
   const unsafe = unsafeSettings(facts);
   const hindrance = isUnusable ? splitBrain(resource) : (refusal ?? disconnection(facts));
   return {
@@ -35,6 +36,8 @@ export function describe(
       database: { kind: 'drbd', role, version, details: detailsOf(resource, drbd) },
       declines: refusal !== null,
       takeoverMs: 0,
+      // DRBD needs no preparation, but a move waits until both keepers have said so.
+      ...(move === null ? {} : { preparation: { move, state: 'done', text: 'is prepared' } }),
       setUp: `geo drbd protect ${ticket} ${resource}`,
       note: JSON.stringify(note),
     },

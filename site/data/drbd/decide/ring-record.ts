@@ -40,6 +40,8 @@ export interface RingRecord {
   /** null: no keeper of DRBD has stored one. */
   readonly floor: string | null;
   readonly takesFloor: boolean;
+  /** The id of a move that waits for this keeper. */
+  readonly move: string | null;
 }
 
 /** The floors of PostgreSQL begin with 01. */
@@ -85,5 +87,6 @@ export function ringRecordOf(view: KeeperView): RingRecord | null {
     isForced: copies.isGranted && view.isFloorWaived,
     floor: floor?.startsWith(FORMAT) === true ? floor : null,
     takesFloor: view.takesFloor,
+    move: view.move?.id ?? null,
   };
 }

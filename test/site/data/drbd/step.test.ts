@@ -61,6 +61,7 @@ const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
           isForced: false,
           floor: floorWithout(null),
           takesFloor: true,
+          move: null,
           ...ring,
         },
   ...rest,
