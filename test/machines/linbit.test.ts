@@ -61,9 +61,7 @@ describeWith(['root', 'qemu'], "LINBIT's agent", () => {
     const { paris, lyon } = scene.lab;
     await put(lyon, '/etc/corosync/corosync.conf', COROSYNC);
     await lyon.say('systemctl start pacemaker');
-    await until('Pacemaker', () =>
-      lyon.say('crm_attribute --name stonith-enabled --update false && crmadmin --dc_lookup'),
-    );
+    await until('Pacemaker', () => lyon.say('crm_attribute --name stonith-enabled --update false'));
     await lyon.say('systemctl reset-failed; systemctl restart booth@booth');
     await prepareDisks(scene);
     await paris.say('drbdadm secondary r0');

@@ -30,12 +30,19 @@ export function checkRecovery({ ring, ticket, sites, reach, ledger }: DrbdRun, s
   const isBehind = (site: Site): boolean =>
     sites.some((at) => stateAt(at)?.copies?.behind.includes(hostOf(ring, site.name).member.id));
   const hasMajority = ({ name }: Site): boolean =>
-    !reach.isAiling(name) && reach.membersAt(name).filter((other) => !reach.wasSilent(other, name, 0)).length >= 2;
+    !reach.isAiling(name) &&
+    reach.membersAt(name).filter((other) => !reach.wasSilent(other, name, 0)).length >= 2;
   /** drbd.md: a site that is behind does not take over, and neither does a disk that has not met the other one since it was attached. */
   const mayServe = (site: Site): boolean => {
     const { disk, platter } = site.node;
     const isKnown = disk === 'UpToDate' || (disk === 'Consistent' && site.notes.isIntact);
-    return isKnown && !platter.isBroken && includes(platter.writes, book.acknowledged) && !isBehind(site) && hasMajority(site);
+    return (
+      isKnown &&
+      !platter.isBroken &&
+      includes(platter.writes, book.acknowledged) &&
+      !isBehind(site) &&
+      hasMajority(site)
+    );
   };
   // failover-policy.md: the ticket stays if an operator has stopped the service.
   const isExpected = (): boolean =>
@@ -44,18 +51,31 @@ export function checkRecovery({ ring, ticket, sites, reach, ledger }: DrbdRun, s
     (isSingle || healedMs <= nowMs() || sites.some(mayServe));
   const report = (text: string): void => {
     const states = sites.map(({ name, phase, node, keeper }) =>
-      [name, phase, node.disk, node.link, ...(keeper?.last?.report.obstacles ?? []).map(({ code }) => code)].join(' '),
+      [
+        name,
+        phase,
+        node.disk,
+        node.link,
+        ...(keeper?.last?.report.obstacles ?? []).map(({ code }) => code),
+      ].join(' '),
     );
     scene.report(`${text} (${states.join(', ')})`);
     askedMs = nowMs();
   };
   const watchSite = (site: Site): void => {
     const { stop, name, keeper } = site;
-    if (stop !== null && nowMs() - Math.max(stop.sinceMs, askedMs, reach.changedMs()) > STOP_MS) report(`${name} cannot stop`);
+    if (stop !== null && nowMs() - Math.max(stop.sinceMs, askedMs, reach.changedMs()) > STOP_MS)
+      report(`${name} cannot stop`);
     const isUnusable = keeper?.last?.report.obstacles.some(({ code }) => code === 'copy-unusable');
     // drbd.md: after a forced grant, the operator settles a split brain.
-    if (isUnusable === true && book.wasForced && !site.isReplacing) [site.isReplacing, askedMs] = [true, nowMs()];
+    if (isUnusable === true && book.wasForced && !site.isReplacing)
+      [site.isReplacing, askedMs] = [true, nowMs()];
     if (site.node.link === 'Connected') site.isReplacing = false;
+  };
+  const checkMove = (): void => {
+    const move = plan.items.find((item) => item.kind === 'move');
+    if (move !== undefined && !sites.some(({ name, isServing }) => name === move.to && isServing))
+      report(`the move to ${move.to} has failed in a healthy ring`);
   };
   return {
     isSettled: () => isSettled,
@@ -67,17 +87,28 @@ export function checkRecovery({ ring, ticket, sites, reach, ledger }: DrbdRun, s
       if (isProtected && nowMs() - askedMs > HOPELESS_MS) ledger.settle();
       if (isDown) failedMs = nowMs();
       const isDue = isExpected();
-      if (isDue && Math.min(calmMs, nowMs() - book.acknowledgedMs) > RECOVERY_MS) report('no write for three minutes');
+      if (isDue && Math.min(calmMs, nowMs() - book.acknowledgedMs) > RECOVERY_MS)
+        report('no write for three minutes');
       const isHealed = healedMs <= nowMs();
-      if (isHealed && isDue && !isProtected && calmMs > RESYNC_MS) report('the service is not protected again');
+      if (isHealed && isDue && !isProtected && calmMs > RESYNC_MS)
+        report('the service is not protected again');
       const isSteady = Math.min(calmMs, nowMs() - failedMs) > leaseMs + 15_000;
-      isSettled = isDue ? (isHealed ? isProtected && calmMs > 5000 : isSteady) : calmMs > HOPELESS_MS;
+      isSettled = isDue
+        ? isHealed
+          ? isProtected && calmMs > 5000
+          : isSteady
+        : calmMs > HOPELESS_MS;
     },
     observe: (seen: Observation): void => {
       operators.observe(seen);
       if (seen.kind === 'asked' && !('movedBy' in seen)) askedMs = nowMs();
       if (seen.kind === 'healed') [healedMs, isSettled] = [nowMs(), false];
-      if (seen.kind === 'ended') scene.measure(failedMs < nowMs() - 1000 ? 'ends with a primary' : 'ends without a primary', 1);
+      if (seen.kind === 'ended' && isSingle) checkMove();
+      if (seen.kind === 'ended')
+        scene.measure(
+          failedMs < nowMs() - 1000 ? 'ends with a primary' : 'ends without a primary',
+          1,
+        );
     },
   };
 }
