@@ -48,7 +48,7 @@ export function addUnlisted(input: PlanInput, plan: RingPlan): void {
         ...differenceAbout(part, 'unlisted'),
         remark: own.has(keyOfPart(part))
           ? 'no longer in the file; --prune removes it'
-          : remarkOn(part, unequal.includes(part)),
+          : remarkOn(input, part, unequal.includes(part)),
       })),
     );
     for (const { name } of unequal.filter(isLocal))
@@ -90,11 +90,17 @@ function ignoredName({ kinds }: PlanInput, part: Part): string {
   return kind === undefined ? part.name : dataResourceId({ kind, ticket: part.name });
 }
 
-const remarkOn = ({ facts }: Part, isUnequal: boolean): string =>
-  facts['why'] ??
-  (isUnequal
-    ? 'not in the file, and differs between the sites; "geo diff" shows how'
-    : 'not in the file; add it there, list it under ignore, or remove it by hand');
+function remarkOn({ kinds }: PlanInput, part: Part, isUnequal: boolean): string {
+  const kind = kinds.find(({ noun }) => noun === part.kind)?.name;
+  const removal =
+    kind === undefined ? 'remove it by hand' : `run at each site: geo ${kind} release ${part.name}`;
+  return (
+    part.facts['why'] ??
+    (isUnequal
+      ? 'not in the file, and differs between the sites; "geo diff" shows how'
+      : `not in the file; add it there, list it under ignore, or ${removal}`)
+  );
+}
 
 const namesIn = ({ values, kept }: Values): readonly string[] => [...Object.keys(values), ...kept];
 

@@ -41,6 +41,7 @@ const table: Partial<Readonly<Record<Obstacle['code'], Partial<ObstacleRule>>>> 
   'record-unsupported': { move: 'refused' },
   'database-starting': { move: 'waits' },
   'disk-failed': { move: 'refused' },
+  'writes-stalled': { pinsService: true },
   'copy-not-ready': { move: 'waits' },
   'copy-unconfirmed': { move: 'refused' },
   // The two disks are compared during a move, because both sites are alive.

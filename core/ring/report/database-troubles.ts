@@ -30,6 +30,14 @@ export const databaseTroubles = {
     severity: 'error',
     means: 'DRBD has lost the disk of a site, so the data has only one copy, or none',
   },
+  'disks-differ': {
+    severity: 'error',
+    means: '`drbdadm verify` has found blocks that differ between the two disks',
+  },
+  'writes-stalled': {
+    severity: 'error',
+    means: 'the writes to DRBD hang at the holder, so the service can neither work nor stop',
+  },
   'copy-not-ready': {
     severity: 'warning',
     means: 'the DRBD disk of a site is not connected to the holder, or is being resynchronised',

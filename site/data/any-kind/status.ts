@@ -50,7 +50,7 @@ export async function showStatus(
     return tellErrors(terminal, [
       problem(
         'keeper-silent',
-        `no site reports ${what} for ticket "${ticket}"; see "geo status ${ticket}", or set one up: ${setUp(ticket)}`,
+        `no site reports ${what} for ticket "${ticket}"; see "geo status ${ticket}", or if it is not set up, run: ${setUp(ticket)}`,
       ),
     ]);
   const findings = ring.value.findings.filter(

@@ -5,7 +5,6 @@ import {
   HOLDER,
   isFault,
   OTHERS,
-  type HostPlan,
   type Plan,
   type PlanItem,
 } from '../../../site/simulation/plan.ts';
@@ -13,8 +12,8 @@ import { drawGrant } from '../draw-acts.ts';
 import { drawFault, faultKinds, type FaultScope } from '../draw-faults.ts';
 import { RATE_SPREAD } from '../draw-plan.ts';
 import { withStoreFaults } from '../draw-witness.ts';
-import { databasePlan, LASTING_MS } from '../scenarios/database.ts';
-import { host } from '../scenarios/plan-of.ts';
+import { LASTING_MS } from '../scenarios/database.ts';
+import { drbdHosts, drbdPlan } from '../scenarios/drbd.ts';
 import { drbdFaults } from './faults.ts';
 
 export const DRBD_THEME = 'drbd';
@@ -36,26 +35,17 @@ const MAY_LAST: ReadonlySet<PlanItem['kind']> = new Set([
   'cut',
 ] as const);
 
-const drbdSite = (name: string): HostPlan => ({
-  ...host(name, 'site'),
-  stopMs: 1000,
-  stopTimeoutMs: 8000,
-  lossPolicy: 'demote',
-});
-
 export function drawDrbdPlan(seed: number): Plan {
   const random = stream(seed, 'drbd plan');
-  const hosts = [
-    ...SITES.map(drbdSite),
-    { ...host('C', 'arbitrator'), isWitness: chance(random, 0.2) },
-  ].map((one) => ({
+  const hosts = drbdHosts().map((one) => ({
     ...one,
+    isWitness: one.role === 'arbitrator' && chance(random, 0.2),
     clockRate: 1 + between(random, -RATE_SPREAD, RATE_SPREAD),
     wallOffsetMs: Math.round(between(random, -60_000, 60_000)),
   }));
   const ticket = { expireMs: pick(random, [20_000, 40_000]) };
   const scope = {
-    ...databasePlan({ hosts, ticket, items: [] }),
+    ...drbdPlan({ hosts, ticket, items: [] }),
     kinds: KINDS,
     forgetful: [],
     spanMs: 15_000,
@@ -68,18 +58,12 @@ export function drawDrbdPlan(seed: number): Plan {
     const lasts = isFault(item) && MAY_LAST.has(item.kind) && (count === 1 || chance(random, 0.25));
     return lasts ? { ...item, forMs: LASTING_MS } : item;
   });
-  const plan = databasePlan({
+  const plan = drbdPlan({
     hosts,
     ticket,
     items: withStoreFaults(random, hosts, items, scope.spanMs),
   });
-  return {
-    ...plan,
-    seed,
-    hasDrbd: true,
-    latencyMs: pick(random, [0.2, 5, 40]),
-    endsAtMs: plan.endsAtMs + 600_000,
-  };
+  return { ...plan, seed, latencyMs: pick(random, [0.2, 5, 40]) };
 }
 
 function drawItem(random: Random, scope: FaultScope, atMs: number, isOneOfMany: boolean): PlanItem {

@@ -5,6 +5,7 @@ import { copyMutants } from './copies.ts';
 import { gateMutants } from './gate.ts';
 import { grantMutants } from './grants.ts';
 import { historyMutants } from './history.ts';
+import { drbdMutants } from './drbd.ts';
 import { keeperMutants } from './keeper.ts';
 import { killMutants } from './kills.ts';
 import { leaseMutants } from './leases.ts';
@@ -27,6 +28,7 @@ export const allMutants: readonly Mutant[] = [
   ...gateMutants,
   ...copyMutants,
   ...keeperMutants,
+  ...drbdMutants,
   ...witnessMutants,
   ...killMutants,
   ...shortLeaseMutants,

@@ -3,6 +3,7 @@ import { assert } from '../../../core/base/assert.ts';
 import { backupScenarios } from './backups.ts';
 import { copyScenarios } from './copies.ts';
 import { databaseScenarios } from './database.ts';
+import { drbdScenarios } from './drbd.ts';
 import { flipScenarios } from './flips.ts';
 import { freezeScenarios } from './freezes.ts';
 import { hazardScenarios } from './hazards.ts';
@@ -47,7 +48,11 @@ export const allScenarios: readonly Scenario[] = [
 ];
 
 /** The plans with a database take longer, so they are neither played before the seeds nor varied between them. */
-export const namedScenarios: readonly Scenario[] = [...allScenarios, ...databaseScenarios];
+export const namedScenarios: readonly Scenario[] = [
+  ...allScenarios,
+  ...databaseScenarios,
+  ...drbdScenarios,
+];
 
 export function scenarioNamed(name: string): Scenario {
   const found = namedScenarios.find((scenario) => scenario.name === name);

@@ -145,12 +145,12 @@ function diskAt(
     all.find(({ found }) => found.fault === null) ??
     all[0];
   const conflict = file.ignored.includes(drbdId(ticket)) ? null : conflictAt(site, wanted);
-  const fault =
-    conflict ??
-    (disk === undefined ? 'it needs geobooth 0.11.0 for the key drbd' : disk.found.fault);
+  const unfit = disk === undefined ? 'it needs geobooth 0.11.0 for the key drbd' : disk.found.fault;
+  // A mistyped name must not be answered with the advice to release what works.
+  const fault = unfit ?? conflict;
   if (fault === null) return disk === undefined ? [] : [disk];
   plan.problems.push(
-    problem(conflict === null ? 'drbd-settings' : 'apply-conflict', `${site.label}: ${fault}`, {
+    problem(unfit === null ? 'apply-conflict' : 'drbd-settings', `${site.label}: ${fault}`, {
       line,
     }),
   );

@@ -1,4 +1,5 @@
 /** What the keeper reports to the daemon of its site, for `geo status` and for the other keeper. */
+import { sizeText } from '../../../../core/base/byte-size.ts';
 import { spanText } from '../../../../core/base/span.ts';
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { Obstacle } from '../../../../core/ring/report/member-report.ts';
@@ -6,7 +7,7 @@ import type { KeeperFacts, KeeperMemory } from './facts.ts';
 import { failedDisk, progressText } from './refusal.ts';
 import { isRefused, needsOperator } from './repair.ts';
 import type { KeeperNote } from './ring-record.ts';
-import { isPeerCurrent, type DrbdState } from './state.ts';
+import { isInSync, isPeerCurrent, type DrbdState } from './state.ts';
 
 /** Storing a mark takes less. */
 const SUSPENDED_MS = 2000;
@@ -20,16 +21,12 @@ export function describe(
   const { drbd, ticket, resource, version } = facts;
   const isUnusable = needsOperator(memory.repair, facts);
   const outage = outageOf(memory, facts);
-  const note: KeeperNote = {
-    serves: drbd?.isPrimary === true && drbd.disk === 'UpToDate',
-    isCurrent: drbd?.link === 'connected' && drbd.disk === 'UpToDate',
-    isRefused: isRefused(memory.repair),
-    isProven: facts.isProven,
-  };
   const role = drbd === null ? 'stopped' : drbd.isPrimary ? 'primary' : 'standby';
   const move = facts.ring?.move ?? null;
   const unsafe = unsafeSettings(facts);
-  const hindrance = isUnusable ? splitBrain(resource) : (refusal ?? disconnection(facts));
+  const hindrance = isUnusable
+    ? splitBrain(resource)
+    : (refusal ?? stall(outage, facts) ?? disconnection(facts) ?? difference(facts));
   return {
     resource: facts.id,
     summary: {
@@ -39,7 +36,7 @@ export function describe(
       // DRBD needs no preparation, but a move waits until both keepers have said so.
       ...(move === null ? {} : { preparation: { move, state: 'done', text: 'is prepared' } }),
       setUp: `geo drbd protect ${ticket} ${resource}`,
-      note: JSON.stringify(note),
+      note: JSON.stringify(noteOf(memory, facts)),
     },
     ...(outage === null ? {} : { outage }),
     obstacles: [
@@ -51,6 +48,13 @@ export function describe(
     replicas: replicasOf(facts, isUnusable),
   };
 }
+
+const noteOf = ({ repair }: KeeperMemory, { drbd, isProven }: KeeperFacts): KeeperNote => ({
+  serves: drbd?.isPrimary === true && drbd.disk === 'UpToDate',
+  isCurrent: drbd?.link === 'connected' && drbd.disk === 'UpToDate',
+  isRefused: isRefused(repair),
+  isProven,
+});
 
 function outageOf({ waiting }: KeeperMemory, { drbd, nowMs, ring }: KeeperFacts): string | null {
   if (drbd?.isPrimary !== true) return null;
@@ -65,6 +69,25 @@ function outageOf({ waiting }: KeeperMemory, { drbd, nowMs, ring }: KeeperFacts)
     ? `has suspended all writes until a quorum has stored that ${ring?.others[0]?.address ?? 'its peer'} is behind`
     : `has suspended all writes (DRBD names the reason "${drbd.suspension}")`;
 }
+
+/** The service cannot stop while its writes wait, so a move would only leave it blocked. */
+function stall(outage: string | null, { drbd, resource }: KeeperFacts): Obstacle | null {
+  if (outage === null || drbd === null || drbd.suspension === 'fencing') return null;
+  const message =
+    drbd.suspension === null
+      ? `the requests to ${resource} hang; if the disk of this site does not recover, reset this host, and the other site takes over`
+      : `the writes to ${resource} are suspended; if you have suspended them, and DRBD is connected, run "drbdadm resume-io ${resource}"`;
+  return { code: 'writes-stalled', message };
+}
+
+/** Only `drbdadm verify` finds that. Either disk may be the bad one. */
+const difference = ({ drbd, resource }: KeeperFacts): Obstacle | null =>
+  drbd?.isPrimary === false && isInSync(drbd) && drbd.outOfSyncBytes > 0
+    ? {
+        code: 'disks-differ',
+        message: `${sizeText(drbd.outOfSyncBytes)} of ${resource} differ between the two disks; if that of the holder is right, run "drbdadm disconnect ${resource}" here, and DRBD copies them`,
+      }
+    : null;
 
 const splitBrain = (resource: string): Obstacle => ({
   code: 'copy-unusable',
@@ -96,10 +119,16 @@ function unsafeSettings(facts: KeeperFacts): readonly Obstacle[] {
 }
 
 function warningsOf(facts: KeeperFacts): Obstacle[] {
-  const { drbd, failures } = facts;
+  const { drbd, failures, ring, ticket, resource } = facts;
   const warnings = failures.map((message): Obstacle => ({ code: 'keeper-failing', message }));
   if (drbd?.isPrimary === true && drbd.hasData && drbd.disk === 'Diskless')
     warnings.push(failedDisk(facts, ', so the service depends on the disk of the other site'));
+  for (const { address, hasNoKeeper } of ring?.token === null ? [] : (ring?.others ?? []))
+    if (hasNoKeeper)
+      warnings.push({
+        code: 'copy-unchecked',
+        message: `${address} cannot promote ${resource}; run there: geo drbd protect ${ticket} ${resource}`,
+      });
   return warnings;
 }
 

@@ -2,18 +2,31 @@
 import type { Obstacle } from '../../../../core/ring/report/member-report.ts';
 import type { KeeperFacts } from './facts.ts';
 import { floorWithout } from './ring-record.ts';
-import { isInSync, type DrbdState } from './state.ts';
+import { isInSync, type Disk, type DrbdState } from './state.ts';
 
 export function progressText({ sizeBytes, outOfSyncBytes }: DrbdState): string {
   const share = sizeBytes === 0 ? 0 : 1 - outOfSyncBytes / sizeBytes;
   return `${String(Math.min(99, Math.max(0, Math.floor(100 * share))))} % in sync`;
 }
 
-export function failedDisk({ resource, attachFailure }: KeeperFacts, effect: string): Obstacle {
-  const why = attachFailure === null ? '' : ` (${attachFailure})`;
+/** A command for the whole resource would also hit its healthy volumes. */
+function nameOf(resource: string, drbd: DrbdState | null, disk: Disk): string {
+  const { volumes = [] } = drbd ?? {};
+  const found = volumes.find((one) => one.disk === disk);
+  return volumes.length > 1 && found !== undefined ? `${resource}/${found.number}` : resource;
+}
+
+export function failedDisk(
+  { resource, drbd, attachFailure }: KeeperFacts,
+  effect: string,
+): Obstacle {
+  const [name, why] = [
+    nameOf(resource, drbd, 'Diskless'),
+    attachFailure === null ? '' : ` (${attachFailure})`,
+  ];
   return {
     code: 'disk-failed',
-    message: `DRBD has lost the disk of ${resource} at this site${why}${effect}; repair or replace it, and the keeper attaches it again; a new disk first needs "drbdadm create-md ${resource}"`,
+    message: `DRBD has lost the disk of ${name} at this site${why}${effect}; repair or replace it, and the keeper attaches it again; a new disk first needs "drbdadm create-md ${name}"`,
   };
 }
 
@@ -22,17 +35,20 @@ export function refusalOf(facts: KeeperFacts): Obstacle | null {
   const { drbd, resource, ring } = facts;
   if (drbd === null)
     return { code: 'data-missing', message: `the DRBD resource ${resource} is down` };
-  if (drbd.isPrimary)
-    return drbd.hasData ? null : failedDisk(facts, ', and cannot use that of the other site');
-  if (drbd.disk === 'Diskless') return failedDisk(facts, '');
+  if (drbd.isPrimary && drbd.hasData) return null;
+  if (drbd.disk === 'Diskless')
+    return failedDisk(facts, drbd.isPrimary ? ', and cannot use that of the other site' : '');
   if (drbd.disk === 'Inconsistent') return incomplete(drbd, resource);
   const doubt = isInSync(drbd) || ring?.isForced === true ? null : doubtAbout(drbd, facts);
-  if (doubt === null) return null;
+  return doubt === null ? null : unconfirmed(doubt, facts);
+}
+
+function unconfirmed(doubt: string, { ring, resource, ticket }: KeeperFacts): Obstacle {
   return ring?.otherHolder?.note?.serves === true
     ? { code: 'copy-not-ready', message: `${resource} has not caught up with the holder yet` }
     : {
         code: 'copy-unconfirmed',
-        message: `${resource} may lack acknowledged writes, because ${doubt}; bring back the other site and the link of DRBD, or accept that loss with a forced grant`,
+        message: `${resource} may lack acknowledged writes, because ${doubt}; bring back the other site and the link of DRBD, or accept that loss with "geo grant ${ticket} ${ring?.self.address ?? 'SITE'} --force"`,
       };
 }
 
@@ -42,9 +58,10 @@ function incomplete(drbd: DrbdState, resource: string): Obstacle {
       code: 'copy-not-ready',
       message: `${resource} is being resynchronised, and is ${progressText(drbd)}`,
     };
+  const name = nameOf(resource, drbd, 'Inconsistent');
   return {
     code: 'data-missing',
-    message: `the disk of ${resource} is inconsistent, and is not connected to one that is up to date; bring back the other site, or if both disks are new, run at one site "drbdadm primary --force ${resource}"`,
+    message: `the disk of ${name} is inconsistent, and is not connected to one that is up to date; bring back the other site, or if both disks are new, run "drbdadm primary --force ${name}" at the site that is to hold the ticket`,
   };
 }
 

@@ -45,19 +45,29 @@ const worst = (disks: readonly Disk[]): Disk =>
 const sum = (all: readonly Fields[], ...keys: readonly string[]): number =>
   all.flatMap((one) => keys.map((key) => Number(one.get(key)) || 0)).reduce((a, b) => a + b, 0);
 
+const isBlank = (device: Fields, peer: Fields): boolean =>
+  peer.get('peer-disk') !== 'UpToDate' &&
+  (device.get('disk') === 'Inconsistent'
+    ? sum([peer], 'out-of-sync') >= sum([device], 'size')
+    : device.get('size') === '0' && sum([device], 'read', 'written') === 0);
+
 /** null: the resource is down. Output that is cut short says nothing, so it throws. */
 export function stateIn(text: string): DrbdState | null {
   if (!/^exists -$/m.test(text)) throw new Error('the output of drbdsetup is incomplete');
   const [resource] = objectsIn(text, 'resource');
-  const [devices, peers] = [objectsIn(text, 'device'), objectsIn(text, 'peer-device')];
+  const isPrimary = resource?.get('role') === 'Primary';
+  const allPeers = objectsIn(text, 'peer-device');
+  const peerOf = (device: Fields): Fields =>
+    allPeers.find((one) => one.get('volume') === device.get('volume')) ?? new Map();
+  const all = objectsIn(text, 'device');
+  // A volume that is added to a running primary is not in use until it has data.
+  const used = all.filter((one) => !isBlank(one, peerOf(one)));
+  const devices = isPrimary && used.length > 0 ? used : all;
   if (resource === undefined || devices.length === 0) return null;
+  const peers = devices.map(peerOf);
   const connection = objectsIn(text, 'connection')[0]?.get('connection') ?? 'StandAlone';
   const isConnected = connection === 'Connected';
-  const peerDisks = devices.map(
-    (device) =>
-      peers.find((one) => one.get('volume') === device.get('volume'))?.get('peer-disk') ??
-      'DUnknown',
-  );
+  const peerDisks = peers.map((one) => one.get('peer-disk') ?? 'DUnknown');
   const volumes = devices.map((one) => ({
     number: one.get('volume') ?? '',
     minor: one.get('minor') ?? '',
@@ -66,7 +76,7 @@ export function stateIn(text: string): DrbdState | null {
   const suspended = resource.get('suspended') ?? 'no';
   const isPending = sum(devices, 'upper-pending') > 0;
   return {
-    isPrimary: resource.get('role') === 'Primary',
+    isPrimary,
     suspension: suspended === 'no' ? null : suspended,
     link: isConnected ? 'connected' : connection === 'StandAlone' ? 'alone' : 'waiting',
     disk: worst(volumes.map(({ disk }) => disk)),

@@ -25,7 +25,10 @@ function outputOf(
 ): string {
   if (code === 0) return stdout;
   // drbdadm quotes the command that has failed, with the shared secret.
-  const why = said.replace(/;? ?Command '.*/, '').replace(/(shared-secret)\b.*/, '$1');
+  const why = said
+    .replace(/;? ?Command '.*/, '')
+    .replace(/(shared-secret)\b.*/, '$1')
+    .replace(/\.$/, '');
   throw new Error(isInstalled ? `${line.join(' ')}: ${why}` : `${line[0] ?? ''} is not installed`);
 }
 

@@ -13,12 +13,13 @@ function orElse<T>(read: () => T, otherwise: T): T {
 const list = (path: string): readonly string[] => orElse(() => readdirSync(path), []);
 const text = (path: string): string => orElse(() => readFileSync(path, 'utf8'), '');
 
-/** As `MAJOR:MINOR`; empty: it is no block device. */
+const numberText = (number: number): string =>
+  `${String((number >>> 8) & 0xfff)}:${String((number & 0xff) | ((number >>> 12) & 0xfff00))}`;
+
+/** As `MAJOR:MINOR`: the block device at that path, or else the one that has the file. */
 function deviceAt(path: string): string {
   const found = orElse(() => statSync(path), null);
-  if (found?.isBlockDevice() !== true) return '';
-  const { rdev } = found;
-  return `${String((rdev >>> 8) & 0xfff)}:${String((rdev & 0xff) | ((rdev >>> 12) & 0xfff00))}`;
+  return found === null ? '' : numberText(found.isBlockDevice() ? found.rdev : found.dev);
 }
 
 interface Mount {
@@ -41,9 +42,8 @@ const mountsOf = (pid: string): readonly Mount[] =>
   }));
 
 /** These devices, and the volumes, loop devices and file systems on top of them. Btrfs and overlays have device numbers of their own. */
-function devicesOn(bases: readonly string[]): ReadonlySet<string> {
+function devicesOn(bases: readonly string[], mounts: readonly Mount[]): ReadonlySet<string> {
   const devices = new Set(bases);
-  const mounts = mountsOf('self');
   const numberOf = (name: string): string => text(`/sys/class/block/${name}/dev`).trim();
   const above = (device: string): readonly string[] => {
     const folders = mounts.flatMap((one) => (one.device === device ? `${one.point}/` : []));
@@ -65,17 +65,18 @@ function devicesOn(bases: readonly string[]): ReadonlySet<string> {
   return devices;
 }
 
-function uses(pid: string, devices: ReadonlySet<string>): boolean {
+/** A process in a chroot does not list the mount that it is in. */
+function uses(pid: string, devices: ReadonlySet<string>, own: readonly Mount[]): boolean {
   const files = list(`/proc/${pid}/fd`);
-  const mounts = new Map((files.length === 0 ? [] : mountsOf(pid)).map((one) => [one.id, one]));
+  const mounts = new Map(
+    (files.length === 0 ? [] : [...own, ...mountsOf(pid)]).map((one) => [one.id, one]),
+  );
   return files.some((fd) => {
     const [, id = ''] = /^mnt_id:\s*(\d+)/m.exec(text(`/proc/${pid}/fdinfo/${fd}`)) ?? [];
-    const { device = '', point = '' } = mounts.get(id) ?? {};
-    // A stat outside /dev could hang.
-    return (
-      devices.has(device) ||
-      (/^\/dev(?:\/|$)/.test(point) && devices.has(deviceAt(`/proc/${pid}/fd/${fd}`)))
-    );
+    const { device = '', point = '/dev' } = mounts.get(id) ?? {};
+    // A stat could hang on a network file system, so it is used only for devices and for unknown mounts.
+    const needsStat = /^\/dev(?:\/|$)/.test(point);
+    return devices.has(device) || (needsStat && devices.has(deviceAt(`/proc/${pid}/fd/${fd}`)));
   });
 }
 
@@ -87,9 +88,10 @@ const maps = (pid: string, devices: ReadonlySet<string>): boolean =>
 
 /** The processes that have one of these devices open, or a file on it. Each is `MAJOR:MINOR`. */
 export function processesUsing(bases: readonly string[]): readonly number[] {
-  const devices = devicesOn(bases);
+  const own = mountsOf('self');
+  const devices = devicesOn(bases, own);
   const others = list('/proc').filter((pid) => Number(pid) > 1 && Number(pid) !== process.pid);
-  return others.filter((pid) => uses(pid, devices) || maps(pid, devices)).map(Number);
+  return others.filter((pid) => uses(pid, devices, own) || maps(pid, devices)).map(Number);
 }
 
 /** A server that runs in the kernel, and so cannot be killed; null: none runs. */

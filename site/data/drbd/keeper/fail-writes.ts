@@ -30,19 +30,24 @@ export async function failWrites(
     );
   if (!killUsers()) throw new Error(`cannot kill all processes that use ${resource}`);
   disconnect(resource);
+  // If the disk answers a request after a forced detach, the kernel panics.
+  await untilGone(resource, / lower-pending:[1-9]/, 'hangs; reset this host');
   const before = stateOf(resource);
   for (const { minor, disk } of before?.volumes ?? [])
     if (disk !== 'Diskless') ask('drbdsetup', 'detach', minor, '--force');
   // While a disk is only Failed, a resume gives it a new generation, which DRBD later takes for a split brain.
-  for (
-    const untilMs = performance.now() + DETACH_MS;
-    / disk:(?!Diskless)/.test(eventsOf(resource));
-  ) {
-    if (performance.now() > untilMs) throw new Error(`the disk of ${resource} does not detach`);
-    await sleep(50);
-  }
+  await untilGone(resource, / disk:(?!Diskless)/, 'does not detach');
   if (before?.disk === 'UpToDate') onDetached();
   resumeWrites(minors);
+}
+
+async function untilGone(resource: string, event: RegExp, failure: string): Promise<void> {
+  for (
+    const untilMs = performance.now() + DETACH_MS;
+    event.test(eventsOf(resource));
+    await sleep(50)
+  )
+    if (performance.now() > untilMs) throw new Error(`the disk of ${resource} ${failure}`);
 }
 
 export function resumeWrites(minors: readonly string[]): void {

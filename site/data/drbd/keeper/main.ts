@@ -91,7 +91,10 @@ async function round(keeper: Keeper): Promise<number> {
     drbd,
     ring,
     isFenceAsked: handlers.length > 0,
-    misconfiguration: settings.fault,
+    misconfiguration:
+      notes.readNote(resource, 'released') === null
+        ? settings.fault
+        : 'its release has not finished',
     unreadable: settings.failure,
     isProven: notes.isProven(keeper.stateDir, resource),
     isIntact: notes.readNote(resource, 'intact') !== null,

@@ -42,6 +42,7 @@ export const protect =
       .map(({ id }) => id)
       .filter((id) => !own || !isOrderedAfter(root, ticket, id));
     const steps = [
+      readNote(resource, 'released') !== null && resumeStep(resource),
       found.edit !== null && editStep(resource, found.edit),
       found.state === null && !own && !linbit && upStep(resource),
       isPrimary && !view.copies.isGranted && grantStep(site),
@@ -52,7 +53,7 @@ export const protect =
     ].filter((step) => step !== false);
     const results = [
       `the DRBD resource ${resource} follows ticket "${ticket}" at this site`,
-      ...(own ? [] : nextSteps(ticket, view.copies.holder !== null || isPrimary, tied.length > 0)),
+      ...(own ? [] : nextSteps(site, isPrimary, tied.length > 0)),
     ];
     return {
       steps,
@@ -61,12 +62,19 @@ export const protect =
     };
   };
 
-const nextSteps = (ticket: string, isHeld: boolean, isUsed: boolean): readonly string[] =>
+const nextSteps = (
+  { ticket, view }: OwnSite,
+  isPrimary: boolean,
+  isUsed: boolean,
+): readonly string[] =>
   [
-    `the other site needs the same command; "geo drbd status ${ticket}" shows both`,
+    view.sites.every(({ note }) => note === undefined) &&
+      `the other site needs the same command; "geo drbd status ${ticket}" shows both`,
     !isUsed &&
       `order each resource that uses it: geo constraint order promote ${drbdId(ticket)}-clone then start RESOURCE`,
-    !isHeld && `then grant the ticket: geo grant ${ticket} SITE`,
+    view.copies.holder === null &&
+      !isPrimary &&
+      `if no site holds the ticket yet, grant it: geo grant ${ticket} SITE`,
   ].filter((line) => line !== false);
 
 const untied = ({ id }: Primitive, ticket: string): Problem =>
@@ -151,6 +159,11 @@ const editStep = (
   undo: () => writeConfiguration(path, before),
 });
 
+const resumeStep = (resource: string): HostStep => ({
+  what: `manage ${resource} again`,
+  action: () => writeNote(resource, 'released', null),
+});
+
 const upStep = (resource: string): HostStep => ({
   what: `bring ${resource} up`,
   action: () =>
@@ -178,7 +191,6 @@ const createStep = (
   what: `create the resource ${drbdId(site.ticket)}-clone${linbit ? `, which watches ${linbit.outerId}` : ''}`,
   commits: true,
   action: async (signal) => {
-    writeNote(resource, 'released', null);
     await changeCluster(site, createResource(site, resource, linbit), signal);
     const answers = (): boolean => /^\d+ \d+ (?!starting)/.test(readNote(resource, 'state') ?? '');
     await waitFor(

@@ -2,28 +2,37 @@
 import { changeCopy } from '../../../../core/client/ask-copies.ts';
 import { deleteResources } from '../../../../core/cluster/cib/edit/delete-resource.ts';
 import { NO_FLOOR } from '../../../../core/ring/wire/floor.ts';
+import { reasonOf } from '../../any-kind/reason.ts';
 import { HANDLER_NAME, namesHandler, withoutOwnLines } from '../decide/settings.ts';
 import { readNote, storeProven, writeNote } from '../host/notes.ts';
 import { fileOf, run, stateOf } from '../host/tools.ts';
 import { changeCluster, ownResource, primitivesIn, readCluster } from './cluster.ts';
-import { must, type HostStep, type OwnSite, type WorkFor } from './host-operation.ts';
+import { must, viewAt, type HostStep, type OwnSite, type WorkFor } from './host-operation.ts';
 import { readConfiguration, writeConfiguration } from './survey.ts';
 
 /** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
 export const release: WorkFor = async (site) => {
   const { ticket, view, context } = site;
   const own = ownResource(primitivesIn((await readCluster(site)).root), ticket);
-  if (own === undefined)
-    return { steps: [], results: [`this site has no DRBD resource for ticket "${ticket}"`] };
+  if (own === undefined) {
+    const rest =
+      'if you have deleted it by hand, remove the lines "added by geobooth" from /etc/drbd.d, and run: drbdadm adjust all';
+    return {
+      steps: [],
+      results: [`this site has no DRBD resource for ticket "${ticket}"; ${rest}`],
+    };
+  }
   const { resource = '' } = own.parameters;
-  const [path, state] = [fileOf(resource), stateOf(resource)];
-  const text = withoutOwnLines(readConfiguration(path), resource);
-  if (namesHandler(text, resource))
-    throw new Error(
-      `without geobooth, the handler ${HANDLER_NAME} would keep writes suspended; remove it and the option fencing from ${path}, and run the command again`,
-    );
-  const { isGranted } = view.copies;
+  const [{ path, text }, state] = [releasedFile(resource), stateOf(resource)];
   const steps: readonly HostStep[] = [
+    {
+      what: `stop promoting ${resource}, and at the holder record that the other site must not take over`,
+      action: async () => {
+        // From now on the keeper clears no mark, and the agent leaves DRBD alone.
+        writeNote(resource, 'released', '');
+        await keepOthersDown(site);
+      },
+    },
     {
       what: `remove the lines of geobooth from ${path}`,
       action: async () => {
@@ -31,37 +40,50 @@ export const release: WorkFor = async (site) => {
         if (state !== null) await run('drbdadm', 'adjust', resource);
       },
     },
-    // Without its settings, the keeper no longer clears this mark.
-    ...(isGranted ? [markStep(site)] : []),
     {
       what: `delete the resource ${own.outerId}, and leave ${resource} as it is`,
       action: async (signal) => {
         await storeProven(context.here().stateDir, resource, false);
-        writeNote(resource, 'released', '');
         await changeCluster(site, (root) => deleteResources(root, [own.outerId]), signal);
         if (readNote(resource, 'setup') !== null)
           throw new Error(`the cluster has not stopped ${own.id}; is it unmanaged?`);
-        await storeProven(context.here().stateDir, resource, false);
-        if (isGranted) await markStep(site).action(signal);
-        if (isGranted && view.floor !== undefined)
+        if ((await keepOthersDown(site)) && view.floor !== undefined)
           must(await changeCopy(site, { kind: 'floor', value: NO_FLOOR }, null));
       },
     },
   ];
   const role =
     state === null ? 'is down' : state.isPrimary ? 'stays the primary' : 'stays a secondary';
-  const results = [`geobooth no longer manages ${resource} at this site, where it ${role}`];
-  if (isGranted)
-    results.push(
-      `the other site does not take over until you protect ${resource} again, or run here: geo booth ticket copy ${ticket} other current`,
-    );
+  const results = [
+    `geobooth no longer manages ${resource} at this site, where it ${role}`,
+    view.copies.isGranted
+      ? `the other site does not take over until you protect ${resource} again, or run here: geo booth ticket copy ${ticket} other current`
+      : `a service on ${resource} cannot fail over to this site until you protect it again`,
+  ];
   return { steps, results };
 };
 
-const markStep = (site: OwnSite): HostStep => ({
-  what: 'record that the other site is behind, so that it does not take over',
-  action: async () => {
-    for (const { address } of site.view.copies.sites.filter(({ isSelf }) => !isSelf))
-      must(await changeCopy(site, { kind: 'behind', site: address }, null));
-  },
-});
+function releasedFile(resource: string): { readonly path: string; readonly text: string } {
+  let path: string;
+  try {
+    path = fileOf(resource);
+  } catch (thrown) {
+    throw new Error(
+      `${reasonOf(thrown)}; restore the definition of ${resource}, and change it after the release`,
+      { cause: thrown },
+    );
+  }
+  const text = withoutOwnLines(readConfiguration(path), resource);
+  if (!namesHandler(text, resource)) return { path, text };
+  throw new Error(
+    `without geobooth, the handler ${HANDLER_NAME} would keep writes suspended; remove it and the option fencing from ${path}, and run the command again`,
+  );
+}
+
+/** False: this site does not hold the ticket. */
+async function keepOthersDown(site: OwnSite): Promise<boolean> {
+  const { isGranted, sites } = (await viewAt(site)).copies;
+  for (const { address } of sites.filter(({ isSelf }) => isGranted && !isSelf))
+    must(await changeCopy(site, { kind: 'behind', site: address }, null));
+  return isGranted;
+}

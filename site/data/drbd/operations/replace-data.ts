@@ -28,8 +28,7 @@ export const replaceData =
       throw new Error(`${resource} is not connected; to ${what}, add --replace-data`);
     const action = async (signal: AbortSignal): Promise<void> => {
       writeNote(resource, 'replace', String(sinceBootMs() + WAIT_MS));
-      const awaited =
-        'DRBD to connect, which needs its link, and disks that have once been in sync';
+      const awaited = `DRBD to connect; if its link works and "dmesg" reports unrelated data, erase this disk with "drbdadm detach ${resource}; drbdadm create-md ${resource}"`;
       await waitFor(site, awaited, signal, isConnected).finally(() =>
         writeNote(resource, 'replace', null),
       );

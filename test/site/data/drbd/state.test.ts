@@ -80,3 +80,12 @@ test('output that is cut short is not taken for a resource that is down', () => 
   expect(() => stateIn('')).toThrow();
   expect(() => stateIn(`exists ${resource()}\n`)).toThrow();
 });
+
+test.each([
+  ['Primary', { disk: 'UpToDate', hasData: true }],
+  ['Secondary', { disk: 'Inconsistent', hasData: false }],
+])('a new volume without data counts only at a standby: %s', (role, state) => {
+  const blank = peer('Inconsistent', 1).replace('out-of-sync:250', 'out-of-sync:1000');
+  const lines = [device('UpToDate'), peer('UpToDate'), device('Inconsistent', 1), blank];
+  expect(read(resource(role), connection('Connected'), ...lines)).toMatchObject(state);
+});

@@ -1,5 +1,6 @@
 /** The decisions of the keeper, one round at a time. The simulator's theme `drbd` plays them through. */
 import { describe, expect, test } from 'vitest';
+import { ruleOf } from '../../../../core/ring/readiness/obstacles.ts';
 import { newMemory, type KeeperFacts } from '../../../../site/data/drbd/decide/facts.ts';
 import {
   floorWithout,
@@ -181,6 +182,12 @@ test.each<[string, Situation, string]>([
   expect(play(asked, asked).verdict).toBe(verdict);
 });
 
+test('a holder whose disk hangs is not advised to move the ticket', () => {
+  const hanging = { drbd: { pendingAt: 5 } };
+  const [obstacle] = play(hanging, { ...hanging, nowMs: 21_000 }).report.obstacles;
+  expect(obstacle && ruleOf(obstacle).pinsService).toBe(true);
+});
+
 test('writes that were resumed by hand without a quorum are never discarded unasked', () => {
   const resumed = { drbd: alone, ring: { token: null, stopsInMs: 0 } };
   expect(play(resumed).history.isProven).toBe(false);
@@ -210,6 +217,7 @@ describe('a standby', () => {
     ['not connected', standby(alone), ['copy-not-ready']],
     ['not connected to a holder that cannot serve', standby(alone, { serves: false }), []],
     ['in a resync', standby({ disk: 'Inconsistent' }), ['copy-not-ready']],
+    ['found to differ by a verify', standby({ outOfSyncBytes: 4096 }), ['disks-differ']],
     ['without a disk', standby({ disk: 'Diskless' }), ['disk-failed']],
     [
       'unable to run its handler',

@@ -1,0 +1,46 @@
+/** Mutants of the keeper of DRBD. A directed plan must find a lost write or a site that cannot stop for each. */
+import { MOST_SEEDS, type Mutant } from './mutant.ts';
+
+const rows = [
+  [
+    'drbd-fences-unmarked',
+    'writes resume before a quorum has stored the mark',
+    'step.ts',
+    "return mayWrite ? 'fenced' : null;",
+    "return 'fenced';",
+    'drbd-holder-is-cut-off',
+  ],
+  [
+    'drbd-stays-suspended',
+    'suspended writes are never ended',
+    'step.ts',
+    "if (isDoomed) return 'fail';",
+    '',
+    'drbd-holder-is-cut-off',
+  ],
+  [
+    'drbd-trusts-consistent',
+    'a disk is promoted after it has failed unnoticed',
+    'refusal.ts',
+    "drbd.disk === 'Consistent' && !isIntact",
+    'false',
+    'drbd-disk-fails-without-a-quorum',
+  ],
+  [
+    'drbd-discards-after-force',
+    'the record settles a split brain after a forced grant',
+    'repair.ts',
+    'isProven && holder.isProven &&',
+    '',
+    'drbd-grant-is-forced',
+  ],
+] as const;
+
+export const drbdMutants = rows.map(([name, recreates, file, find, replace, theme]): Mutant => ({
+  name,
+  rule: 'R20',
+  recreates,
+  edits: [{ file: `site/data/drbd/decide/${file}`, find, replace }],
+  theme,
+  seeds: MOST_SEEDS,
+}));

@@ -1,0 +1,82 @@
+/** Directed plans with a service on DRBD. Each needs one of the keeper's rules, as its mutant shows. */
+import type { Plan, PlanItem } from '../../../site/simulation/plan.ts';
+import type { Trouble } from '../drbd/faults.ts';
+import { databasePlan, LASTING_MS } from './database.ts';
+import { cut, grant, host, revoke, type PlanParts } from './plan-of.ts';
+import type { Scenario } from './scenario.ts';
+
+export const drbdHosts = () => [
+  ...['A', 'B'].map((name) => ({
+    ...host(name, 'site'),
+    stopMs: 1000,
+    stopTimeoutMs: 8000,
+    lossPolicy: 'demote' as const,
+  })),
+  host('C', 'arbitrator'),
+];
+
+/** A is the first primary, and both disks are in sync within 15 s. */
+export function drbdPlan(parts: PlanParts): Plan {
+  const plan = databasePlan({ hosts: drbdHosts(), ...parts });
+  return { ...plan, hasDrbd: true, endsAtMs: plan.endsAtMs + 600_000 };
+}
+
+const trouble = (name: Trouble, at: string, atMs: number, forMs: number): PlanItem => ({
+  atMs,
+  forMs,
+  kind: 'data',
+  trouble: name,
+  host: at,
+});
+
+const powerCut = (at: string, atMs: number, forMs: number): PlanItem => ({
+  atMs,
+  forMs,
+  kind: 'power-loss',
+  host: at,
+  draw: 0,
+});
+
+const withLongLease = (...items: PlanItem[]): Plan =>
+  drbdPlan({ items, ticket: { expireMs: 40_000 } });
+
+export const drbdScenarios: readonly Scenario[] = [
+  {
+    name: 'drbd-holder-is-cut-off',
+    story:
+      'The holder can reach neither its peer nor a quorum. It must acknowledge nothing more, and must be able to stop.',
+    plan: withLongLease(
+      cut('A', 'BC', 15_000, LASTING_MS),
+      trouble('broken link', 'A', 15_000, LASTING_MS),
+    ),
+  },
+  {
+    name: 'drbd-link-breaks-during-a-restart',
+    story:
+      "The link breaks while the holder's daemon is down. Writes must resume, and the stale disk must not take over later.",
+    plan: withLongLease(
+      { atMs: 15_000, forMs: 12_000, kind: 'kill', host: 'A', tornRate: 0 },
+      trouble('broken link', 'A', 15_100, LASTING_MS),
+      powerCut('A', 45_000, 70_000),
+    ),
+  },
+  {
+    name: 'drbd-disk-fails-without-a-quorum',
+    story:
+      'The disk of the standby fails while the holder cannot store that. It recovers after the holder has died, and must not be promoted.',
+    plan: withLongLease(
+      { atMs: 15_000, forMs: LASTING_MS, kind: 'pause', host: 'A' },
+      trouble('failed disk', 'B', 15_100, 8000),
+      powerCut('A', 22_000, LASTING_MS),
+    ),
+  },
+  {
+    name: 'drbd-grant-is-forced',
+    story:
+      'An operator forces the ticket to a site that is behind. Only an operator may then discard the writes of the other site.',
+    plan: withLongLease(trouble('broken link', 'A', 15_000, 50_000), revoke('A', 35_000), {
+      ...grant('B', 45_000),
+      isForced: true,
+    } as PlanItem),
+  },
+];
