@@ -36,6 +36,11 @@ export function refusalOf(facts: KeeperFacts): Obstacle | null {
   if (drbd === null)
     return { code: 'data-missing', message: `the DRBD resource ${resource} is down` };
   if (drbd.isPrimary && drbd.hasData) return null;
+  if (drbd.disk === 'Diskless' && facts.isIntact && facts.attachFailure === null)
+    return {
+      code: 'copy-not-ready',
+      message: `the keeper has detached the disk of ${resource} to end suspended writes, and attaches it again`,
+    };
   if (drbd.disk === 'Diskless')
     return failedDisk(facts, drbd.isPrimary ? ', and cannot use that of the other site' : '');
   if (drbd.disk === 'Inconsistent') return incomplete(drbd, resource);

@@ -66,7 +66,9 @@ export function stateIn(text: string): DrbdState | null {
   if (resource === undefined || devices.length === 0) return null;
   const peers = devices.map(peerOf);
   const connection = objectsIn(text, 'connection')[0]?.get('connection') ?? 'StandAlone';
-  const isConnected = connection === 'Connected';
+  // DRBD 8.4 says Connected already during a handshake that it may still refuse.
+  const isConnected =
+    connection === 'Connected' && peers.some((one) => one.get('replication') !== 'Off');
   const peerDisks = peers.map((one) => one.get('peer-disk') ?? 'DUnknown');
   const volumes = devices.map((one) => ({
     number: one.get('volume') ?? '',

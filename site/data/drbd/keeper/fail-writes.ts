@@ -8,12 +8,12 @@ import { processesUsing, serverInKernel } from '../host/users.ts';
 const DRBD_MAJOR = '147';
 const DETACH_MS = 10_000;
 
-/** `onDetached` is called if the keeper has detached a disk that was up to date. */
+/** `onDetach` is called before the keeper detaches a disk that is up to date. */
 export async function failWrites(
   resource: string,
   version: string,
   { volumes }: DrbdState,
-  onDetached: () => void,
+  onDetach: () => void,
 ): Promise<void> {
   const minors = volumes.map(({ minor }) => minor);
   const killUsers = (): boolean =>
@@ -33,11 +33,11 @@ export async function failWrites(
   // If the disk answers a request after a forced detach, the kernel panics.
   await untilGone(resource, / lower-pending:[1-9]/, 'hangs; reset this host');
   const before = stateOf(resource);
+  if (before?.disk === 'UpToDate') onDetach();
   for (const { minor, disk } of before?.volumes ?? [])
     if (disk !== 'Diskless') ask('drbdsetup', 'detach', minor, '--force');
   // While a disk is only Failed, a resume gives it a new generation, which DRBD later takes for a split brain.
   await untilGone(resource, / disk:(?!Diskless)/, 'does not detach');
-  if (before?.disk === 'UpToDate') onDetached();
   resumeWrites(minors);
 }
 

@@ -36,7 +36,7 @@ const log = systemLog('geobooth-drbd');
 const lastSaid = new Map<string, string>();
 
 /** A text that repeats the last one on its subject is left out. */
-function say({ resource }: Keeper, subject: string, text: string): void {
+function say({ resource }: Pick<Keeper, 'resource'>, subject: string, text: string): void {
   if (lastSaid.get(subject) === text) return;
   lastSaid.set(subject, text);
   if (text !== '')
@@ -190,9 +190,13 @@ async function runRepair(
 
 /** Changes are only hints to look sooner, so nothing depends on them. */
 function watchForChanges(resource: string): void {
-  watch(notes.NOTES, (_, name) => {
-    if (name === `${resource}@phase` || name?.startsWith(`${resource}@fence.`) === true) onNews();
-  });
+  try {
+    watch(notes.NOTES, (_, name) => {
+      if (name === `${resource}@phase` || name?.startsWith(`${resource}@fence.`) === true) onNews();
+    }).on('error', () => undefined);
+  } catch {
+    // The host has run out of inotify instances.
+  }
   const args = ['-c', 'exec drbdsetup events2 "$0" >&2', resource];
   const program = {
     file: '/bin/sh',
@@ -237,9 +241,18 @@ async function keep(setup: notes.Setup): Promise<void> {
   }
 }
 
-const setup = notes.setupOf(process.argv[2] ?? '');
-if (setup === null)
-  process.stderr.write('geobooth-drbd: only the agent ocf:geobooth:drbd starts this program\n');
-void (setup === null ? Promise.resolve() : keep(setup)).then(() =>
-  process.exit(Number(setup === null)),
-);
+async function main(resource: string): Promise<number> {
+  const setup = notes.setupOf(resource);
+  try {
+    if (setup === null) throw new Error('only the agent ocf:geobooth:drbd starts this program');
+    await keep(setup);
+    return 0;
+  } catch (thrown) {
+    process.stderr.write(`geobooth-drbd: ${reasonOf(thrown)}\n`);
+    say({ resource }, 'failure', `the keeper has ended: ${reasonOf(thrown)}`);
+    await log.flush();
+    return 1;
+  }
+}
+
+void main(process.argv[2] ?? '').then((code) => process.exit(code));

@@ -37,6 +37,16 @@ test.each([
     { suspension: 'fencing', link: 'waiting', peerDisk: null, pendingAt: 10 },
   ],
   [
+    'a handshake',
+    [
+      resource(),
+      connection('Connected'),
+      device('UpToDate'),
+      peer('DUnknown').replace('Established', 'Off'),
+    ],
+    { link: 'waiting' },
+  ],
+  [
     'a resync',
     [resource('Secondary'), connection('Connected'), device('Inconsistent'), peer('UpToDate')],
     { disk: 'Inconsistent', hasData: true, outOfSyncBytes: 256_000 },
