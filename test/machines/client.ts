@@ -14,7 +14,7 @@ export interface Commit {
   readonly atMs: number;
 }
 
-const PAUSE_MS = 500;
+const [PAUSE_MS, RECONNECT_MS] = [500, 3000];
 
 export type Client = ReturnType<typeof startClient>;
 
@@ -44,7 +44,7 @@ export function startClient({ hub, sites }: MachineLab) {
     }
   };
   const loops = sites.map(async (site) => {
-    while (!isStopped) await converse(site).then(() => sleep(2 * PAUSE_MS));
+    while (!isStopped) await converse(site).then(() => sleep(RECONNECT_MS));
   });
   /** A host that is reset closes no connection. */
   const reconnect = (site: Machine) => void running.get(site)?.kill('SIGKILL');

@@ -62,7 +62,7 @@ function watchStatus(scene: Scene): () => Promise<void> {
       const lastCommitMs = scene.client.commits.at(-1)?.atMs;
       if (code !== 0 || lastCommitMs === undefined) notGreenMs = askedMs;
       else scene.greenMs = Math.max(scene.greenMs, askedMs - Math.max(notGreenMs, lastCommitMs));
-      await sleep(5000);
+      await sleep(8000);
     }
   })();
   return () => ((isOver = true), loop);
@@ -81,7 +81,7 @@ async function diagnosis({ cloud, sites }: MachineLab): Promise<string> {
 }
 
 export const until = <T>(what: string, probe: () => T | Promise<T>) =>
-  waitUntil(what, probe, { timeoutMs: WAIT_MS, everyMs: 3000 });
+  waitUntil(what, probe, { timeoutMs: WAIT_MS, everyMs: 5000 });
 
 /** Asks the arbitrator, which is not emulated. */
 export const untilStatus = ({ lab }: Scene, pattern: RegExp) =>

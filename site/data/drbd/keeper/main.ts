@@ -81,7 +81,7 @@ async function round(keeper: Keeper): Promise<number> {
   const [nowMs, handlers] = [notes.sinceBootMs(), notes.waitingHandlers(resource)];
   const phase = notes.readNote(resource, 'phase') || 'standby';
   const drbd = await pollState(resource);
-  if (handlers.length === 0) checkSettings(keeper, drbd, nowMs);
+  if (keeper.settings.dueMs === 0) checkSettings(keeper, drbd, nowMs);
   const { settings, repairFailures } = keeper;
   const facts: KeeperFacts = {
     ...keeper,
@@ -109,6 +109,8 @@ async function round(keeper: Keeper): Promise<number> {
   publish(keeper, step, phase);
   if (step.fence !== null) for (const note of handlers) notes.writeNote(resource, note, step.fence);
   await perform(keeper, step, facts);
+  // It takes long on a busy host, so after the first time it comes last, and only while nobody waits.
+  if (step.change === null && step.pauseMs !== PAUSE_MS.urgent) checkSettings(keeper, drbd, nowMs);
   const hasNews = sent === null || stableReportText(sent) !== stableReportText(step.report);
   if (step.change !== null || (hasNews && ring !== null)) onNews();
   return step.pauseMs;
