@@ -17,8 +17,7 @@ import {
 } from './scene.ts';
 
 describeWith(['root', 'qemu'], 'known faults of DRBD', () => {
-  // The lease must outlast the restart of an emulated daemon.
-  const scene = useScene(withoutDrbd.replace('failover: 120s', 'failover: 200s'));
+  const scene = useScene(withoutDrbd);
   beforeAll(() => protectService(scene), STEP_MS);
 
   test(

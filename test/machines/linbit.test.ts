@@ -37,11 +37,9 @@ nodelist {
 }`;
 
 /** The agent is a large shell script, and so is slow under emulation. */
-const ringFile = withoutDrbd
-  .replace('failover: 120s', 'failover: 160s\n    start-at: paris')
-  .replace(
-    '    resources:\n',
-    `    resources:
+const ringFile = withoutDrbd.replace('expire: 250', 'expire: 300\n    start-at: paris').replace(
+  '    resources:\n',
+  `    resources:
       - name: disk
         agent: ocf:linbit:drbd
         parameters: { drbd_resource: r0 }
@@ -52,7 +50,7 @@ const ringFile = withoutDrbd
           notify: { timeout: 10s }
           monitor: [{ interval: 30s, timeout: 90s, role: Promoted }, { interval: 31s, timeout: 90s, role: Unpromoted }]
 `,
-  );
+);
 
 describeWith(['root', 'qemu'], "LINBIT's agent", () => {
   const scene = useScene(bareTicket, (site) => (site === 'lyon' ? 'cluster = pacemaker\n' : ''));

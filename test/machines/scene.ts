@@ -17,10 +17,19 @@ const WAIT_MS = 600_000;
 /** A member notices a lost host after a renewal with all its retries, and emulation delays every report. */
 const GREEN_MS_MAX = 60_000;
 
+/** The example of the manual, with times that an emulated site can keep, and with fewer checks. */
 export const example = readFileSync(
   join(import.meta.dirname, '../../docs/examples/mariadb-drbd.yaml'),
   'utf8',
-);
+)
+  .replace(
+    'failover: 120s',
+    ['expire: 250', 'renewal-freq: 22', 'timeout: 5', 'retries: 3'].join('\n    '),
+  )
+  .replaceAll(
+    /operations: .*/g,
+    'operations: { stop: { timeout: 45s }, monitor: { interval: 60s, timeout: 120s } }\n        meta: { validate-at-standby: false }',
+  );
 export const bareTicket = example.replace(/^ {4}start-at:[^]*/m, '');
 /** Its resources exist, but the ticket has neither DRBD nor a holder. */
 export const withoutDrbd = example.replaceAll(/^ {4}(?:drbd|start-at):.*\n/gm, '');

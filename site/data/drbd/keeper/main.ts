@@ -69,6 +69,9 @@ function checkSettings(keeper: Keeper, drbd: DrbdState | null, nowMs: number): v
   keeper.settings = { dueMs, fault, failure };
 }
 
+const differs = (sent: KeeperReport | null, report: KeeperReport): boolean =>
+  sent === null || stableReportText(sent) !== stableReportText(report);
+
 /** Returns the pause before the next one. */
 async function round(keeper: Keeper): Promise<number> {
   const { resource, report: sent } = keeper;
@@ -111,8 +114,7 @@ async function round(keeper: Keeper): Promise<number> {
   await perform(keeper, step, facts);
   // It takes long on a busy host, so after the first time it comes last, and only while nobody waits.
   if (step.change === null && step.pauseMs !== PAUSE_MS.urgent) checkSettings(keeper, drbd, nowMs);
-  const hasNews = sent === null || stableReportText(sent) !== stableReportText(step.report);
-  if (step.change !== null || (hasNews && ring !== null)) onNews();
+  if (step.change !== null || (ring !== null && differs(sent, step.report))) onNews();
   return step.pauseMs;
 }
 
