@@ -16,6 +16,10 @@ export const planWith = (plan: Plan, kept: readonly number[]): Plan => ({
   items: plan.items.filter((_, index) => kept.includes(index)),
 });
 
+/** The keepers cannot talk to each other without this item, so the plan would fail for another reason. */
+const isNeeded = ({ hasDatabase, items }: Plan, index: number): boolean =>
+  hasDatabase === true && items[index]?.kind === 'automate';
+
 /** `stillFails` must be true of the whole plan; asked at most `runsMax` times. */
 export async function shrink(
   plan: Plan,
@@ -28,9 +32,12 @@ export async function shrink(
   while (size >= 1) {
     let isShorter = false;
     for (let from = 0; from < kept.length && runs < runsMax;) {
-      const tried = kept.filter((_, place) => place < from || place >= from + size);
-      runs += 1;
-      if (await stillFails(planWith(plan, tried))) {
+      const tried = kept.filter(
+        (index, place) => place < from || place >= from + size || isNeeded(plan, index),
+      );
+      const isShorterPlan = tried.length < kept.length;
+      runs += Number(isShorterPlan);
+      if (isShorterPlan && (await stillFails(planWith(plan, tried)))) {
         kept = tried;
         isShorter = true;
       } else from += size;

@@ -12,7 +12,10 @@ export interface Chain {
   readonly length: number;
 }
 
-export const extend = (before: Chain | null): Chain => ({ before, length: (before?.length ?? 0) + 1 });
+export const extend = (before: Chain | null): Chain => ({
+  before,
+  length: (before?.length ?? 0) + 1,
+});
 
 export function includes(chain: Chain, link: Chain): boolean {
   let at: Chain | null = chain;
@@ -69,7 +72,13 @@ const hasDisk = ({ disk }: Node): boolean => disk !== 'Diskless';
 export function createKernels(names: readonly string[], around: Surroundings) {
   const [writes, generation] = [extend(null), extend(null)];
   const nodes = names.map((name): Node => {
-    const platter = { writes, generation, isPeerOutdated: false, wasPrimary: false, isBroken: false };
+    const platter = {
+      writes,
+      generation,
+      isPeerOutdated: false,
+      wasPrimary: false,
+      isBroken: false,
+    };
     return {
       ...switchedOff,
       name,
@@ -78,7 +87,11 @@ export function createKernels(names: readonly string[], around: Surroundings) {
       connections: 0,
     };
   });
-  const pair = { ...around, nodes, peerOf: (node: Node) => nodes.find((one) => one !== node) as Node };
+  const pair = {
+    ...around,
+    nodes,
+    peerOf: (node: Node) => nodes.find((one) => one !== node) as Node,
+  };
   return {
     ...pair,
     tick: () => tick(pair),
@@ -87,13 +100,15 @@ export function createKernels(names: readonly string[], around: Surroundings) {
     loseDisk: (node: Node) => loseDisk(pair, node),
     disconnect: (node: Node) => disconnect(pair, node),
     resume: (node: Node) => resume(pair, node),
-    promote: (node: Node, isForced: boolean, done: () => void) => promote(pair, node, isForced, done),
+    promote: (node: Node, isForced: boolean, done: () => void) =>
+      promote(pair, node, isForced, done),
     demote: (node: Node) => {
       [node.isPrimary, node.pending] = [false, null];
       if (hasDisk(node) && node.link === 'Connected') node.platter.wasPrimary = false;
     },
     /** The peer notices that only later. */
-    switchOff: (node: Node) => void Object.assign(node, switchedOff, { connections: node.connections + 1 }),
+    switchOff: (node: Node) =>
+      void Object.assign(node, switchedOff, { connections: node.connections + 1 }),
   };
 }
 
@@ -111,7 +126,10 @@ const switchedOff = {
   syncedAtMs: null,
 } as const;
 
-type Pair = Surroundings & { readonly nodes: readonly Node[]; readonly peerOf: (node: Node) => Node };
+type Pair = Surroundings & {
+  readonly nodes: readonly Node[];
+  readonly peerOf: (node: Node) => Node;
+};
 
 export const isLinked = ({ nodes, isWired }: Pick<Pair, 'nodes' | 'isWired'>): boolean =>
   isWired() && nodes.every(({ link, noticeAtMs }) => link === 'Connected' && noticeAtMs === null);
@@ -133,16 +151,23 @@ function beginGeneration(node: Node): void {
 function tick(pair: Pair): void {
   const { nodes, random, nowMs } = pair;
   for (const node of nodes) {
-    if (node.link === 'Connected' && !isLinked(pair)) node.noticeAtMs ??= nowMs() + skewed(random, 100, 10_000);
+    if (node.link === 'Connected' && !isLinked(pair))
+      node.noticeAtMs ??= nowMs() + skewed(random, 100, 10_000);
     if (nowMs() >= (node.noticeAtMs ?? Infinity)) loseLink(pair, node, 'Connecting');
     if (isLinked(pair) && nowMs() >= (node.syncedAtMs ?? Infinity)) endResync(pair, node);
   }
-  if (pair.isWired() && nodes.every(({ link }) => link === 'Connecting') && chance(random, 0.3)) shakeHands(pair);
+  if (pair.isWired() && nodes.every(({ link }) => link === 'Connecting') && chance(random, 0.3))
+    shakeHands(pair);
 }
 
 function loseLink(pair: Pair, node: Node, link: Node['link']): void {
   const isKnown = node.peerDisk === 'Outdated' || node.peerDisk === 'Inconsistent';
-  Object.assign(node, { link, noticeAtMs: null, syncedAtMs: null, peerDisk: isKnown ? node.peerDisk : null });
+  Object.assign(node, {
+    link,
+    noticeAtMs: null,
+    syncedAtMs: null,
+    peerDisk: isKnown ? node.peerDisk : null,
+  });
   pair.note(node, 'has lost its link');
   settle(pair);
   if (!node.isPrimary) return;
@@ -187,27 +212,40 @@ function targetOf([a, b]: readonly [Node, Node]): Node | null | undefined {
   if (incomplete.length === 1) return incomplete[0];
   const [first, second] = [a.platter.generation, b.platter.generation];
   if (first !== second) {
-    if (includes(first, second) || includes(second, first)) return first.length < second.length ? a : b;
+    if (includes(first, second) || includes(second, first))
+      return first.length < second.length ? a : b;
     return a.discards === b.discards ? undefined : a.discards ? a : b;
   }
   const crashed = [a, b].filter(({ platter, isPrimary }) => platter.wasPrimary && !isPrimary);
-  const source = crashed.length === 0 ? null : ([a, b].find(({ isPrimary }) => isPrimary) ?? crashed[0]);
+  const source =
+    crashed.length === 0 ? null : ([a, b].find(({ isPrimary }) => isPrimary) ?? crashed[0]);
   return source === null ? null : source === a ? b : a;
+}
+
+/** It is a primary without a disk, and the disk of its peer has other data than it has served. */
+const isForeign = (pair: Pair, node: Node): boolean =>
+  node.isPrimary && !hasDisk(node) && node.exposed !== pair.peerOf(node).platter.generation;
+
+function refuse(pair: Pair, isSplit: boolean): void {
+  const [a, b] = pair.nodes as [Node, Node];
+  pair.note(a, isSplit ? 'has found a split brain' : 'has refused the connection');
+  const quitters = chance(pair.random, 0.6) ? [a, b] : [chance(pair.random, 0.5) ? a : b];
+  for (const node of quitters) node.link = 'StandAlone';
+  refence(pair);
 }
 
 function shakeHands(pair: Pair): void {
   const [a, b] = pair.nodes as [Node, Node];
   const target = hasDisk(a) && hasDisk(b) ? targetOf([a, b]) : null;
-  const isForeign = (node: Node): boolean =>
-    node.isPrimary && !hasDisk(node) && node.exposed !== pair.peerOf(node).platter.generation;
   for (const node of [a, b]) [node.discards, node.connections] = [false, node.connections + 1];
   const isWrongWay = target?.isPrimary === true && target.disk !== 'Inconsistent';
-  if (target === undefined || isWrongWay || (a.isPrimary && b.isPrimary) || [a, b].some(isForeign)) {
-    pair.note(a, target === undefined ? 'has found a split brain' : 'has refused the connection');
-    const quitters = chance(pair.random, 0.6) ? [a, b] : [chance(pair.random, 0.5) ? a : b];
-    for (const node of quitters) node.link = 'StandAlone';
-    return refence(pair);
-  }
+  const isAtOdds = (a.isPrimary && b.isPrimary) || [a, b].some((node) => isForeign(pair, node));
+  if (target === undefined || isWrongWay || isAtOdds) return refuse(pair, target === undefined);
+  connect(pair, target);
+}
+
+function connect(pair: Pair, target: Node | null): void {
+  const [a, b] = pair.nodes as [Node, Node];
   const frozen = [a, b].find(({ isSuspended }) => isSuspended);
   if (frozen !== undefined && target === null && pair.peerOf(frozen).disk === 'Consistent') {
     // It cannot resend to a peer that has started anew, so it completes what waits, and connects again.
@@ -220,7 +258,8 @@ function shakeHands(pair: Pair): void {
   compare(pair, target);
   if (frozen === undefined) return;
   const peer = pair.peerOf(frozen);
-  if (peer.disk === 'UpToDate') [peer.platter.writes, frozen.isSuspended] = [frozen.platter.writes, false];
+  if (peer.disk === 'UpToDate')
+    [peer.platter.writes, frozen.isSuspended] = [frozen.platter.writes, false];
   resume(pair, frozen);
 }
 
@@ -232,10 +271,15 @@ function refence(pair: Pair): void {
 function compare(pair: Pair, target: Node | null): void {
   if (target !== null) {
     pair.overwrite(target, pair.peerOf(target));
-    [target.disk, target.syncedAtMs] = ['Inconsistent', pair.nowMs() + skewed(pair.random, 200, 15_000)];
-    if (pair.peerOf(target).platter.generation === target.platter.generation) beginGeneration(pair.peerOf(target));
+    [target.disk, target.syncedAtMs] = [
+      'Inconsistent',
+      pair.nowMs() + skewed(pair.random, 200, 15_000),
+    ];
+    if (pair.peerOf(target).platter.generation === target.platter.generation)
+      beginGeneration(pair.peerOf(target));
   }
-  for (const node of pair.nodes) if (node.disk === 'Consistent' || node.disk === 'Outdated') node.disk = 'UpToDate';
+  for (const node of pair.nodes)
+    if (node.disk === 'Consistent' || node.disk === 'Outdated') node.disk = 'UpToDate';
   settle(pair);
 }
 
@@ -252,21 +296,23 @@ function endResync(pair: Pair, target: Node): void {
   settle(pair);
 }
 
+/** False: the command fails. It does not if the peer then refuses the disk. */
 function attach(pair: Pair, node: Node): boolean {
   const [{ platter }, peer] = [node, pair.peerOf(node)];
   if (!node.isUp || hasDisk(node) || platter.isBroken) return hasDisk(node);
   const isConnected = node.link === 'Connected';
   if (isConnected ? !isLinked(pair) : node.isPrimary) return false;
-  node.disk = platter.stored === 'Consistent' && platter.isPeerOutdated ? 'UpToDate' : platter.stored;
+  node.disk =
+    platter.stored === 'Consistent' && platter.isPeerOutdated ? 'UpToDate' : platter.stored;
   if (!isConnected) {
     node.peerDisk = platter.isPeerOutdated ? 'Outdated' : null;
     return true;
   }
   const target = hasDisk(peer) ? targetOf([node, peer]) : null;
-  const isForeign = peer.isPrimary && !hasDisk(peer) && peer.exposed !== platter.generation;
-  if (target === undefined || isForeign || (target === peer && peer.isPrimary)) node.disk = 'Diskless';
+  if (target === undefined || isForeign(pair, peer) || (target === peer && peer.isPrimary))
+    node.disk = 'Diskless';
   else compare(pair, target);
-  return hasDisk(node);
+  return true;
 }
 
 function loseDisk(pair: Pair, node: Node): void {
@@ -285,7 +331,8 @@ function loseDisk(pair: Pair, node: Node): void {
 function write(pair: Pair, node: Node): boolean {
   if (node.isSuspended || node.pending !== null) return true;
   const peer = pair.peerOf(node);
-  for (const one of isLinked(pair) ? pair.nodes : [node]) if (one.platter.isBroken) loseDisk(pair, one);
+  for (const one of isLinked(pair) ? pair.nodes : [node])
+    if (one.platter.isBroken) loseDisk(pair, one);
   const copies = (isLinked(pair) ? pair.nodes : [node]).filter(({ disk }) => disk === 'UpToDate');
   const isBlocked = node.link === 'Connected' && !isLinked(pair) && node.peerDisk !== 'Diskless';
   const [copy] = copies;
@@ -303,7 +350,11 @@ function promote(pair: Pair, node: Node, isForced: boolean, done: () => void): v
   const finish = (): void => {
     if (isForced && hasDisk(node)) node.disk = 'UpToDate';
     if (node.disk === 'UpToDate') {
-      [node.isPrimary, node.platter.wasPrimary, node.exposed] = [true, true, node.platter.generation];
+      [node.isPrimary, node.platter.wasPrimary, node.exposed] = [
+        true,
+        true,
+        node.platter.generation,
+      ];
       if (!isLinked(pair) || !hasDisk(peer)) beginGeneration(node);
       pair.note(node, 'is the primary');
       settle(pair);
@@ -325,8 +376,10 @@ function promote(pair: Pair, node: Node, isForced: boolean, done: () => void): v
 /** As `drbdsetup events2 --now --statistics` prints it. */
 export const eventsOf = (node: Node): string =>
   [
-    node.isUp && `resource role:${node.isPrimary ? 'Primary' : 'Secondary'} suspended:${node.isSuspended ? 'fencing' : 'no'}`,
-    node.isUp && `device volume:0 minor:0 disk:${node.disk} size:1000 written:${String(node.written)} upper-pending:${node.pending === null ? '0' : '1'}`,
+    node.isUp &&
+      `resource role:${node.isPrimary ? 'Primary' : 'Secondary'} suspended:${node.isSuspended ? 'fencing' : 'no'}`,
+    node.isUp &&
+      `device volume:0 minor:0 disk:${node.disk} size:1000 written:${String(node.written)} upper-pending:${node.pending === null ? '0' : '1'}`,
     node.link !== 'StandAlone' && `connection connection:${node.link}`,
     node.link !== 'StandAlone' && `peer-device volume:0 peer-disk:${node.peerDisk ?? 'DUnknown'}`,
     '-',

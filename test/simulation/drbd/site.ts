@@ -41,6 +41,7 @@ interface Keeper {
   answered: string | null;
   validUntilMs: number;
   isHung: boolean;
+  attachFailure: string | null;
   /** null: a round is running. */
   due: Due | null;
 }
@@ -188,6 +189,7 @@ function ensureKeeper(world: DrbdWorld, site: Site): void {
     answered: null,
     validUntilMs: time.nowMs() + VALID_MS,
     isHung: false,
+    attachFailure: null,
     due: null,
   };
   site.keeper = keeper;
@@ -262,7 +264,7 @@ const factsOf = (world: DrbdWorld, site: Site, ring: RingRecord | null): KeeperF
   isIntact: site.notes.isIntact,
   isReplacing: site.isReplacing,
   isRepairing: false,
-  attachFailure: null,
+  attachFailure: site.keeper?.attachFailure ?? null,
   failures: [],
 });
 
@@ -291,9 +293,9 @@ function perform(
     kernels.resume(node);
     node.exposed = null;
   }
-  if (repair === 'attach') kernels.attach(node);
-  else if (repair !== null) {
-    kernels.disconnect(node);
-    [node.link, node.discards] = ['Connecting', repair === 'connect-and-discard'];
-  }
+  if (repair === null || site.keeper === null) return;
+  if (repair !== 'attach') kernels.disconnect(node);
+  if (repair.endsWith('attach'))
+    site.keeper.attachFailure = kernels.attach(node) ? null : 'the attach has failed';
+  else [node.link, node.discards] = ['Connecting', repair === 'connect-and-discard'];
 }

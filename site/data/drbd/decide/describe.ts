@@ -6,7 +6,7 @@ import type { Obstacle } from '../../../../core/ring/report/member-report.ts';
 import type { KeeperFacts, KeeperMemory } from './facts.ts';
 import { failedDisk, progressText } from './refusal.ts';
 import { isRefused, needsOperator } from './repair.ts';
-import type { KeeperNote } from './ring-record.ts';
+import { floorWithout, type KeeperNote } from './ring-record.ts';
 import { isInSync, isPeerCurrent, type DrbdState } from './state.ts';
 
 /** Storing a mark takes less. */
@@ -49,8 +49,13 @@ export function describe(
   };
 }
 
-const noteOf = ({ repair }: KeeperMemory, { drbd, isProven }: KeeperFacts): KeeperNote => ({
+const noteOf = ({ repair }: KeeperMemory, { drbd, ring, isProven }: KeeperFacts): KeeperNote => ({
   serves: drbd?.isPrimary === true && drbd.disk === 'UpToDate',
+  isSource:
+    (drbd?.disk === 'UpToDate' || drbd?.disk === 'Consistent') &&
+    ring !== null &&
+    ring.token !== null &&
+    ring.floor !== floorWithout(ring.self.address),
   isCurrent: drbd?.link === 'connected' && drbd.disk === 'UpToDate',
   isRefused: isRefused(repair),
   isProven,

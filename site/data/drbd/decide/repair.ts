@@ -2,7 +2,7 @@
 import type { KeeperFacts, RepairMemory } from './facts.ts';
 import type { DrbdState } from './state.ts';
 
-export type Repair = 'connect' | 'connect-and-discard' | 'attach';
+export type Repair = 'connect' | 'connect-and-discard' | 'attach' | 'disconnect-and-attach';
 
 /** Another agent may be about to do the same. */
 const FIRST_PAUSE_MS = 4000;
@@ -19,8 +19,9 @@ const DISCARDS_MAX = 4;
  */
 function isDispensable({ ring, drbd, isProven, isReplacing }: KeeperFacts): boolean {
   const holder = ring?.otherHolder?.note;
-  if (holder?.serves !== true || drbd?.isPrimary !== false) return false;
-  return isReplacing || (isProven && holder.isProven && ring?.self.isBehind === true);
+  if (!holder || drbd?.isPrimary !== false) return false;
+  if (isReplacing && holder.serves) return true;
+  return holder.isSource && isProven && holder.isProven && ring.self.isBehind;
 }
 
 export const isRefused = ({ refusals }: RepairMemory): boolean => refusals >= 2;
@@ -49,20 +50,24 @@ export function stepRepair(
   const { drbd, isRepairing } = facts;
   if (drbd === null || isRepairing || (drbd.isPrimary && isDoomed))
     return { memory: before, repair: null };
-  const attach = stepAttach(before, drbd, facts.nowMs);
+  const attach = stepAttach(before, drbd, facts);
   return attach.repair === null ? stepConnect(attach.memory, drbd, facts) : attach;
 }
 
-function stepAttach(memory: RepairMemory, { disk }: DrbdState, nowMs: number): RepairStep {
-  if (disk !== 'Diskless') return { memory: { ...memory, attachAtMs: null }, repair: null };
+function stepAttach(memory: RepairMemory, drbd: DrbdState, facts: KeeperFacts): RepairStep {
+  const { nowMs, attachFailure } = facts;
+  if (drbd.disk !== 'Diskless') return { memory: { ...memory, attachAtMs: null }, repair: null };
   const attaches = nowMs - memory.attachedMs > 2 * ATTACH_PAUSE_MS ? 0 : memory.attaches;
   const attachAtMs =
     memory.attachAtMs ?? nowMs + Math.min(FIRST_PAUSE_MS * 2 ** attaches, ATTACH_PAUSE_MS);
+  // While it is connected, DRBD drops a disk that is in a split brain without an error. Only a new connection can settle that.
+  const isDropped =
+    attaches > 0 && attachFailure === null && drbd.link === 'connected' && !drbd.isPrimary;
   return nowMs < attachAtMs
     ? { memory: { ...memory, attachAtMs }, repair: null }
     : {
         memory: { ...memory, attachAtMs: null, attaches: attaches + 1, attachedMs: nowMs },
-        repair: 'attach',
+        repair: isDropped ? 'disconnect-and-attach' : 'attach',
       };
 }
 

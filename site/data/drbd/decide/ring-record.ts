@@ -7,6 +7,8 @@ import { NO_FLOOR } from '../../../../core/ring/wire/floor.ts';
 export interface KeeperNote {
   /** It is the primary, on a disk of its own. */
   readonly serves: boolean;
+  /** It holds the ticket, and its disk is attached and has not failed while the service ran on. */
+  readonly isSource: boolean;
   /** It is connected, and its disk is up to date. */
   readonly isCurrent: boolean;
   /** DRBD keeps dropping the connection, as it does in a split brain. */
@@ -57,9 +59,10 @@ export const floorWithout = (address: string | null): string =>
     .slice(0, NO_FLOOR.length);
 
 function noteIn(text: string): KeeperNote {
-  const { serves, isCurrent, isRefused, isProven } = parseJsonObject(text);
+  const { serves, isSource, isCurrent, isRefused, isProven } = parseJsonObject(text);
   return {
     serves: serves === true,
+    isSource: isSource === true,
     isCurrent: isCurrent === true,
     isRefused: isRefused === true,
     isProven: isProven === true,

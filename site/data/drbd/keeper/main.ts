@@ -161,7 +161,7 @@ async function runRepair(
   { volumes, link }: DrbdState,
 ): Promise<void> {
   const { resource } = keeper;
-  const subject = repair === 'attach' ? repair : 'connect';
+  const subject = repair.endsWith('attach') ? 'attach' : 'connect';
   keeper.isRepairing = true;
   if (repair === 'connect-and-discard')
     say(
@@ -170,11 +170,11 @@ async function runRepair(
       'connecting; in a split brain, the writes that only this site has are discarded',
     );
   try {
-    if (repair === 'attach')
+    if (repair !== 'attach' && link !== 'alone') await run('drbdadm', 'disconnect', resource);
+    if (subject === 'attach')
       for (const { number } of volumes.filter(({ disk }) => disk === 'Diskless'))
         await run('drbdadm', 'attach', `${resource}/${number}`);
     else {
-      if (link !== 'alone') await run('drbdadm', 'disconnect', resource);
       await run(
         'drbdadm',
         '--',

@@ -16,7 +16,7 @@ interface Situation extends Partial<Omit<KeeperFacts, 'drbd' | 'ring'>> {
   other?: Partial<Site>;
 }
 
-const note = { serves: false, isCurrent: true, isRefused: false, isProven: true };
+const note = { serves: false, isSource: false, isCurrent: true, isRefused: false, isProven: true };
 const siteAt = (address: string): Site => ({ address, isBehind: false, hasNoKeeper: false, note });
 
 /** By default, A is a healthy primary. */
@@ -207,7 +207,7 @@ describe('a standby', () => {
       token: null,
       stopsInMs: 0,
       self: { ...siteAt('A'), isBehind },
-      otherHolder: { ...siteAt('B'), note: { ...note, serves: true, ...holder } },
+      otherHolder: { ...siteAt('B'), note: { ...note, serves: true, isSource: true, ...holder } },
     },
     ...rest,
   });
@@ -231,6 +231,12 @@ describe('a standby', () => {
   const refused = { link: 'alone', peerDisk: null } as const;
   test.each<[string, Situation, string]>([
     ['is behind', standby(refused), 'connect-and-discard'],
+    [
+      'follows a holder that waits for it',
+      standby(refused, { serves: false }),
+      'connect-and-discard',
+    ],
+    ['follows a holder whose disk has failed', standby(refused, { isSource: false }), 'connect'],
     ['is not behind', standby(refused, {}, {}, false), 'connect'],
     ['has never been in sync', standby(refused, {}, { isProven: false }), 'connect'],
     ['follows a holder that was forced', standby(refused, { isProven: false }), 'connect'],
@@ -241,6 +247,15 @@ describe('a standby', () => {
     ],
   ])('that %s connects in the right way', (_, situation, repair) => {
     expect(play(situation, { ...situation, nowMs: 5000 }).repair).toBe(repair);
+  });
+
+  test.each([
+    [null, 'disconnect-and-attach'],
+    ['an I/O error', 'attach'],
+  ])('that has no disk after an attach with the failure %s tries %s', (attachFailure, repair) => {
+    const at = (nowMs: number) => standby({ disk: 'Diskless' }, {}, { nowMs, attachFailure });
+    expect(play(at(0), at(5000)).repair).toBe('attach');
+    expect(play(at(0), at(5000), at(6000), at(15_000)).repair).toBe(repair);
   });
 
   test('asks for an operator if DRBD keeps refusing it after a forced grant', () => {
