@@ -21,8 +21,8 @@ import {
 
 type Fault = (scene: Scene, holder: Machine, standby: Machine) => Promise<unknown>;
 
-const move: Fault = async (scene, holder, standby) => {
-  await holder.say(`geo move shop ${standby.name}`);
+const move: Fault = async (scene, _, standby) => {
+  await scene.lab.cloud.say(`geo move shop ${standby.name}`);
   await untilCommits(scene, standby);
 };
 
@@ -150,7 +150,7 @@ describeWith(['root', 'qemu'], 'random faults', () => {
 
   test('after either half, both disks have the same bytes', { timeout: STEP_MS }, async () => {
     const holder = await untilCommits(scene);
-    await holder.say('geo revoke shop');
+    await scene.lab.cloud.say('geo revoke shop');
     await until('the demotion', () => holder.say('grep ro:Secondary/Secondary /proc/drbd'));
     const bytes = 1024 * Number(await holder.say("awk '/drbd0/ { print $3 }' /proc/partitions"));
     const [one, other] = scene.lab.sites.map(({ dataDisk }) =>

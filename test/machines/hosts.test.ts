@@ -53,12 +53,12 @@ describeWith(['root', 'qemu'], 'whole machines', () => {
 
   test('after a forced grant, only an operator discards writes', { timeout: STEP_MS }, async () => {
     const { lab, client } = scene;
-    await lab.lyon.say('geo move shop lyon');
+    await lab.cloud.say('geo move shop lyon');
     await lab.cut(lab.lyon, 'data');
     await untilStatus(scene, /UNPROTECTED: paris is behind/);
     await untilCommits(scene, lab.lyon);
-    await lab.lyon.say('geo revoke shop');
-    await lab.paris.say('geo grant shop paris --force');
+    await lab.cloud.say('geo revoke shop');
+    await lab.cloud.say('geo grant shop paris --force');
     await untilCommits(scene, lab.paris);
     const lost = await client.lostAt(lab.paris);
     expect(lost).not.toEqual([]);

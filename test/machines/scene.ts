@@ -14,6 +14,8 @@ import type { Machine } from './machine.ts';
 /** An emulated site needs minutes to boot, and to start its daemon and MariaDB. */
 export const STEP_MS = 1_200_000;
 const WAIT_MS = 600_000;
+/** Each question costs an emulated site a second or two. */
+const POLL_MS = 10_000;
 /** A member notices a lost host after a renewal with all its retries, and emulation delays every report. */
 const GREEN_MS_MAX = 60_000;
 
@@ -71,7 +73,7 @@ function watchStatus(scene: Scene): () => Promise<void> {
       const lastCommitMs = scene.client.commits.at(-1)?.atMs;
       if (code !== 0 || lastCommitMs === undefined) notGreenMs = askedMs;
       else scene.greenMs = Math.max(scene.greenMs, askedMs - Math.max(notGreenMs, lastCommitMs));
-      await sleep(8000);
+      await sleep(POLL_MS);
     }
   })();
   return () => ((isOver = true), loop);
@@ -90,7 +92,7 @@ async function diagnosis({ cloud, sites }: MachineLab): Promise<string> {
 }
 
 export const until = <T>(what: string, probe: () => T | Promise<T>) =>
-  waitUntil(what, probe, { timeoutMs: WAIT_MS, everyMs: 5000 });
+  waitUntil(what, probe, { timeoutMs: WAIT_MS, everyMs: POLL_MS });
 
 /** Asks the arbitrator, which is not emulated. */
 export const untilStatus = ({ lab }: Scene, pattern: RegExp) =>
@@ -110,11 +112,11 @@ export async function untilCommits({ client }: Scene, at?: Machine): Promise<Mac
 /** Returns the holder, once the service runs, both disks are in sync, and status says so. Nothing may have been lost or have run twice. */
 export async function expectProtected(scene: Scene): Promise<Machine> {
   const { lab, client } = scene;
+  await untilStatus(scene, /^shop up at [^(;]*; next: \w+ \(ready, in sync\)/);
   for (const site of lab.sites)
     await until(`DRBD to be in sync at ${site.name}`, () =>
       site.say('grep "cs:Connected .* ds:UpToDate/UpToDate" /proc/drbd'),
     );
-  await untilStatus(scene, /^shop up at [^(;]*; next: \w+ \(ready, in sync\)/);
   const holder = await untilCommits(scene);
   await expectSafe(scene, holder);
   await expectStopped(lab.otherThan(holder));

@@ -9,7 +9,7 @@ import { runCommand, type CommandOutcome } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const flags = ['--mount', '--net', '--pid', '--uts', '--ipc', '--mount-proc'];
-const LINE_MS = 240_000;
+const LINE_MS = 600_000;
 
 export interface Container {
   readonly name: string;
