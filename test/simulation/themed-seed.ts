@@ -10,7 +10,13 @@ import { allScenarios, scenarioNamed } from './scenarios/all.ts';
 import { drawThemed } from './themes/draw-theme.ts';
 
 /** The themes that are not drawn around a directed plan. */
-export const FREE_THEMES = [WITNESS_THEME, DATABASE_THEME, RECOVERY_THEME, DRBD_THEME, SHORT_LEASE_THEME];
+export const FREE_THEMES = [
+  WITNESS_THEME,
+  DATABASE_THEME,
+  RECOVERY_THEME,
+  DRBD_THEME,
+  SHORT_LEASE_THEME,
+];
 
 export interface ThemedSeed {
   readonly seed: number;

@@ -27,7 +27,10 @@ export const keptDrbd = (ring: Ring): CheckerKind => ({
     const run = createRun(ring, scene);
     const { sites, kernels, ledger, reach } = run;
     for (const site of sites) hostOf(ring, site.name).service.model = modelOf(run, site);
-    const [recovery, status] = [checkRecovery(run, scene), checkStatus(run, scene, 'to both disks')];
+    const [recovery, status] = [
+      checkRecovery(run, scene),
+      checkStatus(run, scene, 'to both disks'),
+    ];
     let mirroredMs = 0;
     const tick = (): void => {
       kernels.tick();
@@ -48,14 +51,19 @@ export const keptDrbd = (ring: Ring): CheckerKind => ({
         const { host, trouble } = seen.item;
         const victim = sites.find(({ name }) => name === host);
         if (seen.isOver) ends.get(seen.item)?.();
-        else if (victim !== undefined) ends.set(seen.item, drbdFaults[trouble as Trouble](run, victim));
+        else if (victim !== undefined)
+          ends.set(seen.item, drbdFaults[trouble as Trouble](run, victim));
       },
     };
   },
 });
 
 function createRun(ring: Ring, scene: CheckScene): DrbdRun {
-  const [ticket, reach, lasting] = [scene.plan.tickets[0]?.name ?? '', watchReach(ring), new Map<string, number>()];
+  const [ticket, reach, lasting] = [
+    scene.plan.tickets[0]?.name ?? '',
+    watchReach(ring),
+    new Map<string, number>(),
+  ];
   const siteOf = (name: string) => sites.find((one) => one.name === name) as Site;
   const kernels = createKernels(['A', 'B'], {
     random: stream(scene.plan.seed, 'drbd'),
@@ -63,7 +71,8 @@ function createRun(ring: Ring, scene: CheckScene): DrbdRun {
     // In every other plan, DRBD has a network of its own.
     isWired: () => !lasting.get('link') && (scene.plan.seed % 2 === 0 || reach.isLinked('A', 'B')),
     callHandler: ({ name }, done) => {
-      if (siteOf(name).phase === null || lasting.get('handlers')) return void ring.time.after(1, () => done(false));
+      if (siteOf(name).phase === null || lasting.get('handlers'))
+        return void ring.time.after(1, () => done(false));
       siteOf(name).handlers.push(done);
       wake(run, siteOf(name));
     },
@@ -71,11 +80,24 @@ function createRun(ring: Ring, scene: CheckScene): DrbdRun {
     overwrite: (target, source) => run.ledger.overwrite(siteOf(target.name), siteOf(source.name)),
     note: ({ name }, what) => {
       scene.measure(`DRBD ${what}`, 1);
-      ring.observe({ kind: 'logged', host: name, event: { level: 'info', event: 'drbd', message: `DRBD ${what}`, fields: {} } });
+      ring.observe({
+        kind: 'logged',
+        host: name,
+        event: { level: 'info', event: 'drbd', message: `DRBD ${what}`, fields: {} },
+      });
       for (const site of sites) wake(run, site);
     },
   });
   const sites = kernels.nodes.map(createSite);
-  const run = { ring, ticket, kernels, sites, reach, lasting, ask: daemonAsker({ ring, ticket }), ledger: writeLedger(sites, scene) };
+  const run = {
+    ring,
+    ticket,
+    kernels,
+    sites,
+    reach,
+    lasting,
+    ask: daemonAsker({ ring, ticket }),
+    ledger: writeLedger(sites, scene),
+  };
   return run;
 }

@@ -19,14 +19,16 @@ export function writeLedger(sites: readonly Site[], scene: CheckScene) {
   return {
     book,
     observe: (seen: Observation): void => {
-      if (seen.kind !== 'asked' || seen.verb !== 'grant' || !seen.isForced || 'movedBy' in seen) return;
+      if (seen.kind !== 'asked' || seen.verb !== 'grant' || !seen.isForced || 'movedBy' in seen)
+        return;
       book.forced.add(seen.host);
       book.wasForced = true;
     },
     acknowledge: (site: Site, write: Chain): void => {
       scene.measure('commits', 1);
       if (!includes(write, book.acknowledged)) {
-        if (book.forced.size === 0) scene.report(`${site.name} serves without an acknowledged write`);
+        if (book.forced.size === 0)
+          scene.report(`${site.name} serves without an acknowledged write`);
         scene.measure('losses after a forced grant', 1);
         book.orphans.push(book.acknowledged);
       }
@@ -38,7 +40,10 @@ export function writeLedger(sites: readonly Site[], scene: CheckScene) {
       const [old, next] = [target.node.platter.writes, source.node.platter.writes];
       const isLost = (write: Chain): boolean => includes(old, write) && !includes(next, write);
       if (target.isReplacing) book.orphans = [];
-      else if (target.node.disk !== 'Inconsistent' && [book.acknowledged, ...book.orphans].some(isLost))
+      else if (
+        target.node.disk !== 'Inconsistent' &&
+        [book.acknowledged, ...book.orphans].some(isLost)
+      )
         scene.report(`the resync of ${target.name} discards an acknowledged write`);
     },
   };
