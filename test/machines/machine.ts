@@ -100,7 +100,9 @@ const qemuOptions = ({ name, number, addresses }: MachinePlan, image: string) =>
   ...['-monitor', 'unix:monitor,server,nowait', '-device', 'i6300esb'],
   ...['-kernel', join(image, 'vmlinux'), '-initrd', join(image, 'initrd'), '-append'],
   [
-    'root=/dev/vda rw console=ttyS0 quiet mitigations=off nokaslr no_timer_check tsc=reliable cryptomgr.notests',
+    'root=/dev/vda rw console=ttyS0 quiet no_timer_check tsc=reliable',
+    // Hardening and preemption are expensive under emulation.
+    'mitigations=off nokaslr norandmaps init_on_alloc=0 hardened_usercopy=off cryptomgr.notests preempt=none',
     `systemd.hostname=${name} systemd.default_timeout_start_sec=600`,
     ...NETWORKS.map((network, index) => `lab.eth${String(index)}=${addresses[network]}`),
   ].join(' '),
