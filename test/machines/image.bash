@@ -18,6 +18,10 @@ for word in $(</proc/cmdline); do
   [[ $word =~ ^lab\.(eth.)=(.*) ]] || continue
   printf 'addr add %s dev %s\nlink set %s up\n' "${BASH_REMATCH[2]}" "${BASH_REMATCH[1]}" "${BASH_REMATCH[1]}"
 done | ip -batch -
+# QEMU empties its caches whenever the guest switches to another process, so each one gets a long time slice.
+echo 200000000 >/sys/kernel/debug/sched/latency_ns
+echo 40000000 >/sys/kernel/debug/sched/min_granularity_ns
+echo NO_WAKEUP_PREEMPTION >/sys/kernel/debug/sched/features
 socat TCP-LISTEN:23,fork,reuseaddr EXEC:/usr/local/sbin/lab-line,nofork &
 END
 cat >root/usr/local/sbin/lab-line <<'END'

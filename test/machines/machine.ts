@@ -95,7 +95,7 @@ export async function createMachine(
 }
 
 const qemuOptions = ({ name, number, addresses }: MachinePlan, image: string) => [
-  ...['-accel', 'tcg,tb-size=512', '-cpu', 'Nehalem,+rdrand', '-m', '1024'],
+  ...['-accel', 'tcg,tb-size=1536', '-cpu', 'Nehalem,+rdrand', '-m', '1024'],
   ...['-nodefaults', '-display', 'none', '-serial', 'file:console.log'],
   ...['-monitor', 'unix:monitor,server,nowait', '-device', 'i6300esb'],
   ...['-kernel', join(image, 'vmlinux'), '-initrd', join(image, 'initrd'), '-append'],
@@ -103,6 +103,7 @@ const qemuOptions = ({ name, number, addresses }: MachinePlan, image: string) =>
     'root=/dev/vda rw console=ttyS0 quiet no_timer_check tsc=reliable',
     // Hardening and preemption are expensive under emulation.
     'mitigations=off nokaslr norandmaps init_on_alloc=0 hardened_usercopy=off cryptomgr.notests preempt=none',
+    'rcutree.jiffies_till_first_fqs=10 rcutree.jiffies_till_next_fqs=10',
     `systemd.hostname=${name} systemd.default_timeout_start_sec=600`,
     ...NETWORKS.map((network, index) => `lab.eth${String(index)}=${addresses[network]}`),
   ].join(' '),
