@@ -7,6 +7,9 @@ import { askCib } from '../here/cib-requests.ts';
 import type { CibSource } from './cib-source.ts';
 
 const POLL_MS = 100;
+/** On a slow host, the questions must leave most of the processor to the actions that they wait for. */
+const PAUSE_FACTOR = 8;
+const PAUSE_MS_MAX = 3000;
 /** Further pending actions are only counted. */
 const SHOWN_STEPS_MAX = 8;
 
@@ -24,13 +27,17 @@ export async function untilIdle(
 ): Promise<readonly Problem[]> {
   for (const startedMs = performance.now(); ;) {
     const leftMs = (): number => Math.max(0, startedMs + timeoutMs - performance.now());
+    const askedMs = performance.now();
     const steps = await stepsLeft(source, leftMs());
     if (!steps.ok) return steps.error;
     if (steps.value.length === 0) return [];
     waitFor?.(shownSteps(steps.value), leftMs());
     if (leftMs() === 0 || signal?.aborted === true)
       return [unsettled(timeoutMs - leftMs(), steps.value)];
-    await sleep(Math.min(POLL_MS, leftMs()));
+    // Pacemaker's tool has spent its time waiting.
+    const costMs = source.isPacemaker === true ? 0 : performance.now() - askedMs;
+    const pauseMs = Math.max(POLL_MS, PAUSE_FACTOR * costMs);
+    await sleep(Math.min(pauseMs, PAUSE_MS_MAX, leftMs()));
   }
 }
 

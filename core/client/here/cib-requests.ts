@@ -95,12 +95,17 @@ export async function askCib(
     err(problem('cib-no-answer', `no answer from the daemon: ${reason}${next}`, { file: path }));
   const question = { ...exchangeFor(request), timeoutMs };
   const answered = await askLocal(path, question, ANSWER_BYTES_MAX);
-  if (answered.ok) return readAnswer(request, answered.value) ?? failed('its release differs');
+  if (answered.ok) return readAnswer(request, answered.value) ?? failed(causeOf(answered.value));
   if (answered.error.kind === 'stopped') return err(answered.error.found);
   const { thrown } = answered.error;
   const isNobody = ['ENOENT', 'ECONNREFUSED'].includes(errnoCode(thrown));
   return isNobody ? ok(null) : failed(errnoText(thrown));
 }
+
+const causeOf = ({ status }: Answered): string =>
+  status === 408
+    ? 'it has not read the request in time, so this host may be overloaded'
+    : `its reply with HTTP status ${String(status)} is not understood, so its release may differ`;
 
 function exchangeFor(request: CibRequest): Omit<Exchange, 'timeoutMs'> {
   const read = { method: 'GET', headers: {}, body: null } as const;

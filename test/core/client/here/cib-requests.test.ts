@@ -30,3 +30,11 @@ test.each<[CibRequest, string]>([
   expect(answer).toMatchObject({ ok: false, error: { code: 'cib-no-answer' } });
   expect(answer).toHaveProperty('error.message', expect.stringContaining(says));
 });
+
+test('a request that a busy daemon has not read in time is not blamed on its release', async () => {
+  daemon.removeAllListeners('connection').on('connection', (socket) => {
+    socket.resume().end('HTTP/1.1 408 Request Timeout\r\nContent-Length: 0\r\n\r\n');
+  });
+  const answer = await askCib(folder.path, { kind: 'show' });
+  expect(answer).toHaveProperty('error.message', expect.stringContaining('overloaded'));
+});
