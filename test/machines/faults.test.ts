@@ -54,7 +54,13 @@ const failHoldersDisk = async (scene: Scene, holder: Machine): Promise<void> => 
 
 const faults: readonly (readonly [string, Fault])[] = [
   ['a move', move],
-  ['another move', move],
+  [
+    'a move while a stray process has the device open',
+    async (scene, holder, standby) => {
+      await holder.say('setsid sleep 900 </dev/drbd0 &>/dev/null &');
+      await move(scene, holder, standby);
+    },
+  ],
   ['a broken link', cutStandby('data')],
   ['a cut-off standby', cutStandby('ring', 'data')],
   ['a cut-off holder', cutHolder],
@@ -150,7 +156,7 @@ describeWith(['root', 'qemu'], 'random faults', () => {
 
   test('after either half, both disks have the same bytes', { timeout: STEP_MS }, async () => {
     const holder = await untilCommits(scene);
-    await scene.lab.cloud.say('geo revoke shop');
+    await scene.lab.cloud.say(`geo revoke shop ${holder.name}`);
     await until('the demotion', () => holder.say('grep ro:Secondary/Secondary /proc/drbd'));
     const bytes = 1024 * Number(await holder.say("awk '/drbd0/ { print $3 }' /proc/partitions"));
     const [one, other] = scene.lab.sites.map(({ dataDisk }) =>

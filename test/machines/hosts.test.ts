@@ -57,7 +57,7 @@ describeWith(['root', 'qemu'], 'whole machines', () => {
     await lab.cut(lab.lyon, 'data');
     await untilStatus(scene, /UNPROTECTED: paris is behind/);
     await untilCommits(scene, lab.lyon);
-    await lab.cloud.say('geo revoke shop');
+    await lab.cloud.say('geo revoke shop lyon');
     await lab.cloud.say('geo grant shop paris --force');
     await untilCommits(scene, lab.paris);
     const lost = await client.lostAt(lab.paris);

@@ -89,7 +89,7 @@ export async function askCib(
   const path = localSocketIn(stateDir);
   if (!existsSync(path)) return ok(null);
   const next = ['look', 'show', 'pending'].includes(request.kind)
-    ? '; nothing was changed, so try again'
+    ? '; try again'
     : '. The change may have been made: check the CIB before you repeat the command';
   const failed = (reason: string): Result<never, Problem> =>
     err(problem('cib-no-answer', `no answer from the daemon: ${reason}${next}`, { file: path }));

@@ -37,7 +37,7 @@ export function copyFindings(facts: CopyFacts): readonly Finding[] {
     if (!copy.isBehind) return [];
     const outlook =
       facts.holder?.isThere === true
-        ? `it cannot take over until it has caught up${copy.state === 'absent' ? ', and it is not connected to the holder' : ''}`
+        ? `it cannot take over until it has caught up${copy.state === 'absent' ? ', and it receives nothing from the holder' : ''}`
         : 'it does not take over, because it lacks acknowledged writes; bring back the site that has them, or accept their loss with a forced grant';
     return [finding('copy-behind', copy.site, `${behindText(copy)}: ${outlook}`)];
   });

@@ -53,7 +53,7 @@ export interface Site {
   phase: string | null;
   keeper: Keeper | null;
   handlers: ((isFenced: boolean) => void)[];
-  notes: { stopsAtMs: number | null; isIntact: boolean };
+  notes: { stopsAtMs: number | null; isIntact: boolean; isConfirmed: boolean };
   isProven: boolean;
   isReplacing: boolean;
   isDisabled: boolean;
@@ -73,7 +73,7 @@ export const createSite = (node: Node): Site => ({
   phase: null,
   keeper: null,
   handlers: [],
-  notes: { stopsAtMs: null, isIntact: false },
+  notes: { stopsAtMs: null, isIntact: false, isConfirmed: false },
   isProven: false,
   isReplacing: false,
   isDisabled: false,
@@ -152,7 +152,7 @@ function start(world: DrbdWorld, site: Site, end: (isDone: boolean) => void): vo
   const { node } = site;
   site.phase = 'standby';
   if (!node.isUp) {
-    node.isUp = true;
+    [node.isUp, site.notes.isConfirmed] = [true, false];
     world.kernels.attach(node);
     node.link = 'Connecting';
   }
@@ -262,6 +262,8 @@ const factsOf = (world: DrbdWorld, site: Site, ring: RingRecord | null): KeeperF
   unreadable: null,
   isProven: site.isProven,
   isIntact: site.notes.isIntact,
+  isConfirmed: site.notes.isConfirmed,
+  isReleased: false,
   isReplacing: site.isReplacing,
   isRepairing: false,
   attachFailure: site.keeper?.attachFailure ?? null,
@@ -276,7 +278,7 @@ function perform(
 ): void {
   const { node } = site;
   const { history, fence, writes, repair } = step;
-  site.notes = { stopsAtMs: step.memory.stopsAtMs, isIntact: history.isIntact };
+  site.notes = { stopsAtMs: step.memory.stopsAtMs, ...history };
   site.isProven = history.isProven;
   // On a busy host, a handler ends long after its answer.
   for (const handler of fence === null ? [] : handlers) {

@@ -49,6 +49,7 @@ export const ProtectTask = Type.Object({
   job: Type.Literal('protect'),
   ticket: text,
   resource: text,
+  listed: Type.Array(text),
 });
 
 const FileDrbd = closed(
@@ -195,6 +196,14 @@ function planDisk(
         : `${resource} follows the ticket`,
     },
   ]);
-  const task = { kind: 'database', dataKind: NAME, job: 'protect', ticket, resource } as const;
+  const listed = site.wanted.resources.map(({ name }) => name);
+  const task = {
+    kind: 'database',
+    dataKind: NAME,
+    job: 'protect',
+    ticket,
+    resource,
+    listed,
+  } as const;
   plan.steps.push(taskStep(`protect the DRBD resource ${resource}`, site, task, host));
 }

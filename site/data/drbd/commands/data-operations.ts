@@ -27,7 +27,7 @@ export const drbdOperations: DataOperations = {
     const operation = hostOperation(
       context,
       { name: 'protect', ticket: task.ticket },
-      protect(task.resource),
+      protect(task.resource, task.listed),
     );
     return explainOutcome(await runOperation(operation, nestedPorts(signal)));
   },

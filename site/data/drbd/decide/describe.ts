@@ -5,7 +5,7 @@ import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts
 import type { Obstacle } from '../../../../core/ring/report/member-report.ts';
 import type { KeeperFacts, KeeperMemory } from './facts.ts';
 import { failedDisk, progressText } from './refusal.ts';
-import { isRefused, needsOperator } from './repair.ts';
+import { isRefused, keepsRefusing, needsOperator } from './repair.ts';
 import { floorWithout, type KeeperNote } from './ring-record.ts';
 import { isInSync, isPeerCurrent, type DrbdState } from './state.ts';
 
@@ -25,8 +25,12 @@ export function describe(
   const move = facts.ring?.move ?? null;
   const unsafe = unsafeSettings(facts);
   const hindrance = isUnusable
-    ? splitBrain(resource)
-    : (refusal ?? stall(outage, facts) ?? disconnection(facts) ?? difference(facts));
+    ? splitBrain(facts)
+    : (rejection(memory, facts) ??
+      refusal ??
+      stall(outage, facts) ??
+      disconnection(facts) ??
+      difference(facts));
   return {
     resource: facts.id,
     summary: {
@@ -94,10 +98,21 @@ const difference = ({ drbd, resource }: KeeperFacts): Obstacle | null =>
       }
     : null;
 
-const splitBrain = (resource: string): Obstacle => ({
+const splitBrain = ({ resource, ticket }: KeeperFacts): Obstacle => ({
   code: 'copy-unusable',
   message: `DRBD refuses to connect ${resource}, usually because both disks have writes of their own ("dmesg" has the reason); this site may have writes that the holder lacks, so save them before you replace its data`,
+  next: `geo drbd standby ${ticket} --replace-data`,
 });
+
+/** This site offers to discard its writes, so the cause is not a split brain. */
+function rejection({ repair }: KeeperMemory, facts: KeeperFacts): Obstacle | null {
+  const { drbd, resource } = facts;
+  if (!keepsRefusing(repair, facts) || drbd === null || drbd.disk === 'Diskless') return null;
+  return {
+    code: 'copy-not-ready',
+    message: `DRBD refuses to connect ${resource}, and "dmesg" has the reason; if that lasts, compare the shared-secret, the other settings and the disk sizes of both sites`,
+  };
+}
 
 /** If the holder is lost or cannot serve, a standby is needed most, and is never connected. */
 const disconnection = ({ drbd, ring, resource }: KeeperFacts): Obstacle | null =>

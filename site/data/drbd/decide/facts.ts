@@ -11,6 +11,8 @@ export interface DiskHistory {
   readonly isProven: boolean;
   /** The keeper itself has detached the disk while it was up to date, so it has not failed unnoticed. A boot forgets this. */
   readonly isIntact: boolean;
+  /** The disk is known to be up to date, and has stayed attached since then. A boot forgets this. */
+  readonly isConfirmed: boolean;
 }
 
 export interface KeeperFacts extends DiskHistory {
@@ -33,6 +35,8 @@ export interface KeeperFacts extends DiskHistory {
   readonly misconfiguration: string | null;
   /** Why `drbdadm` cannot read the resource, so that it could not run the handler either. */
   readonly unreadable: string | null;
+  /** `geo drbd release` has begun, so the agent no longer promotes DRBD. */
+  readonly isReleased: boolean;
   /** An operator has asked to replace the data of this site. */
   readonly isReplacing: boolean;
   /** A repair is still running. */
@@ -47,9 +51,8 @@ export interface RepairMemory {
   /** When the link or the disk may be tried next; null: it needs no repair. */
   readonly connectAtMs: number | null;
   readonly attachAtMs: number | null;
-  /** How often the keeper has let DRBD connect since it was last connected, and how often it has offered to discard its data. */
+  /** How often the keeper has let DRBD connect since it was last connected. */
   readonly connects: number;
-  readonly discards: number;
   /** How often DRBD has given up after that. */
   readonly refusals: number;
   readonly attaches: number;
@@ -77,7 +80,6 @@ export const newMemory = (stopsAtMs: number | null): KeeperMemory => ({
     connectAtMs: null,
     attachAtMs: null,
     connects: 0,
-    discards: 0,
     refusals: 0,
     attaches: 0,
     attachedMs: 0,

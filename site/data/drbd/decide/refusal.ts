@@ -1,7 +1,7 @@
 /** Decides whether the service may run with the data of this site. */
 import type { Obstacle } from '../../../../core/ring/report/member-report.ts';
-import type { KeeperFacts } from './facts.ts';
-import { floorWithout } from './ring-record.ts';
+import type { DiskHistory, KeeperFacts } from './facts.ts';
+import { floorWithout, type RingRecord } from './ring-record.ts';
 import { isInSync, type Disk, type DrbdState } from './state.ts';
 
 export function progressText({ sizeBytes, outOfSyncBytes }: DrbdState): string {
@@ -32,10 +32,21 @@ export function failedDisk(
 
 /** null: it may. */
 export function refusalOf(facts: KeeperFacts): Obstacle | null {
-  const { drbd, resource, ring } = facts;
+  const { drbd, resource } = facts;
   if (drbd === null)
     return { code: 'data-missing', message: `the DRBD resource ${resource} is down` };
   if (drbd.isPrimary && drbd.hasData) return null;
+  if (facts.isReleased) return unfinishedRelease(facts);
+  return lackOfData(drbd, facts);
+}
+
+const unfinishedRelease = ({ resource, ticket }: KeeperFacts): Obstacle => ({
+  code: 'database-misconfigured',
+  message: `${resource} is not promoted, because "geo drbd release ${ticket}" has not finished; repeat that command, or protect ${resource} again`,
+});
+
+function lackOfData(drbd: DrbdState, facts: KeeperFacts): Obstacle | null {
+  const { resource, ring } = facts;
   if (drbd.disk === 'Diskless' && facts.isIntact && facts.attachFailure === null)
     return {
       code: 'copy-not-ready',
@@ -53,7 +64,7 @@ function unconfirmed(doubt: string, { ring, resource, ticket }: KeeperFacts): Ob
     ? { code: 'copy-not-ready', message: `${resource} has not caught up with the holder yet` }
     : {
         code: 'copy-unconfirmed',
-        message: `${resource} may lack acknowledged writes, because ${doubt}; bring back the other site and the link of DRBD, or accept that loss with "geo grant ${ticket} ${ring?.self.address ?? 'SITE'} --force"`,
+        message: `${resource} may lack acknowledged writes, because ${doubt}; bring back the other site, its disk and the link of DRBD, or accept that loss with "geo grant ${ticket} ${ring?.self.address ?? 'SITE'} --force"`,
       };
 }
 
@@ -61,7 +72,9 @@ function incomplete(drbd: DrbdState, resource: string): Obstacle {
   if (drbd.hasData)
     return {
       code: 'copy-not-ready',
-      message: `${resource} is being resynchronised, and is ${progressText(drbd)}`,
+      message: drbd.isResyncPaused
+        ? `the resync of ${resource} is paused at ${progressText(drbd)}; unless it waits for that of another resource, run "drbdadm resume-sync ${resource}" where it was paused`
+        : `${resource} is being resynchronised, and is ${progressText(drbd)}`,
     };
   const name = nameOf(resource, drbd, 'Inconsistent');
   return {
@@ -70,15 +83,29 @@ function incomplete(drbd: DrbdState, resource: string): Obstacle {
   };
 }
 
+/** DRBD's own word is not enough: it calls a disk up to date as soon as it connects, even to a peer that has no disk. */
+export const isConfirmed = (drbd: DrbdState, history: DiskHistory): boolean =>
+  drbd.disk === 'UpToDate' &&
+  (history.isConfirmed ||
+    history.isIntact ||
+    drbd.isPrimary ||
+    (drbd.link === 'connected' && (drbd.peerDisk ?? 'Diskless') !== 'Diskless'));
+
+/** The ring has recorded that the other disk has dropped out first. */
+const isLastCopy = ({ others, floor }: RingRecord): boolean =>
+  others.every(({ address, isBehind }) => isBehind || floor === floorWithout(address));
+
+const NOT_COMPARED = 'it has not met the other disk since it was attached';
+
 /** DRBD asks no handler when a disk fails, and that disk may come back later with its old data. */
-function doubtAbout(drbd: DrbdState, { ring, isIntact }: KeeperFacts): string | null {
+function doubtAbout(drbd: DrbdState, facts: KeeperFacts): string | null {
+  const { ring, isIntact } = facts;
   if (drbd.disk === 'Outdated') return 'DRBD has marked it as outdated';
-  if (drbd.disk === 'Consistent' && !isIntact)
-    return 'it has not met the other disk since it was attached';
+  if (drbd.disk === 'Consistent' && !isIntact) return NOT_COMPARED;
   if (ring === null) return null;
   if (ring.floor === floorWithout(ring.self.address))
     return 'the service has run on after this disk had failed';
-  return ring.floor === null && ring.takesFloor && drbd.peerDisk === null
-    ? 'the ring has never seen it together with the other disk'
-    : null;
+  if (ring.floor === null && ring.takesFloor && drbd.peerDisk === null)
+    return 'the ring has never seen it together with the other disk';
+  return isIntact || isConfirmed(drbd, facts) || isLastCopy(ring) ? null : NOT_COMPARED;
 }

@@ -11,7 +11,6 @@ const CONNECT_PAUSE_MS = 15_000;
 const HOPELESS_PAUSE_MS = 600_000;
 /** The pause for a disk that keeps failing doubles up to this. */
 const ATTACH_PAUSE_MS = 128_000;
-const DISCARDS_MAX = 4;
 
 /**
  * Only a holder acknowledges writes, and it has all those of earlier holders unless it was forced. So what a site that is behind has
@@ -26,15 +25,15 @@ function isDispensable({ ring, drbd, isProven, isReplacing }: KeeperFacts): bool
 
 export const isRefused = ({ refusals }: RepairMemory): boolean => refusals >= 2;
 
-const mayDiscard = (memory: RepairMemory, facts: KeeperFacts): boolean =>
-  isDispensable(facts) && (facts.isReplacing || memory.discards < DISCARDS_MAX);
+/** DRBD does not let this site connect to a holder that serves. */
+export const keepsRefusing = (memory: RepairMemory, facts: KeeperFacts): boolean =>
+  facts.drbd?.link !== 'connected' &&
+  facts.ring?.otherHolder?.note?.serves === true &&
+  (isRefused(memory) || facts.ring.otherHolder.note.isRefused);
 
 /** The two copies differ, and only an operator can say which one counts. */
 export const needsOperator = (memory: RepairMemory, facts: KeeperFacts): boolean =>
-  facts.drbd?.link !== 'connected' &&
-  facts.ring?.otherHolder?.note?.serves === true &&
-  (isRefused(memory) || facts.ring.otherHolder.note.isRefused) &&
-  !mayDiscard(memory, facts);
+  keepsRefusing(memory, facts) && !isDispensable(facts);
 
 interface RepairStep {
   readonly memory: RepairMemory;
@@ -81,11 +80,11 @@ function pauseMs(memory: RepairMemory, facts: KeeperFacts): number {
 function stepConnect(before: RepairMemory, { link }: DrbdState, facts: KeeperFacts): RepairStep {
   const { nowMs, ring } = facts;
   if (link === 'connected') {
-    const memory = { ...before, connectAtMs: null, connects: 0, discards: 0, refusals: 0 };
+    const memory = { ...before, connectAtMs: null, connects: 0, refusals: 0 };
     return { memory, repair: null };
   }
   const memory = link === 'alone' ? { ...before, refusals: before.connects } : before;
-  const discards = mayDiscard(memory, facts);
+  const discards = isDispensable(facts);
   // In a split brain, DRBD may give up at only one side. It also forgets an offer to discard after one handshake.
   const isStuck = discards && ring?.otherHolder?.note?.isRefused === true;
   if (link === 'waiting' && !isStuck)
@@ -93,13 +92,7 @@ function stepConnect(before: RepairMemory, { link }: DrbdState, facts: KeeperFac
   const connectAtMs = Math.min(memory.connectAtMs ?? Infinity, nowMs + pauseMs(memory, facts));
   if (nowMs < connectAtMs) return { memory: { ...memory, connectAtMs }, repair: null };
   return {
-    memory: {
-      ...memory,
-      connectAtMs: null,
-      connects: memory.refusals + 1,
-      // An attempt that has met no peer proves nothing.
-      discards: memory.discards + Number(discards && link === 'alone'),
-    },
+    memory: { ...memory, connectAtMs: null, connects: memory.refusals + 1 },
     repair: discards ? 'connect-and-discard' : 'connect',
   };
 }

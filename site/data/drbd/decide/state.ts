@@ -19,6 +19,7 @@ export interface DrbdState {
   readonly volumes: readonly Volume[];
   readonly sizeBytes: number;
   readonly outOfSyncBytes: number;
+  readonly isResyncPaused: boolean;
   /** A counter that stands still while requests of the service wait in vain; null: no request waits. */
   readonly pendingAt: number | null;
 }
@@ -89,6 +90,7 @@ export function stateIn(text: string): DrbdState | null {
     volumes,
     sizeBytes: 1024 * sum(devices, 'size'),
     outOfSyncBytes: 1024 * sum(peers, 'out-of-sync'),
+    isResyncPaused: peers.some((one) => one.get('replication') === 'PausedSyncT'),
     pendingAt: isPending ? sum(devices, 'read', 'written') + sum(peers, 'sent', 'received') : null,
   };
 }

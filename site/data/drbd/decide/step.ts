@@ -11,7 +11,7 @@ import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import { describe } from './describe.ts';
 import type { DiskHistory, KeeperFacts, KeeperMemory } from './facts.ts';
-import { refusalOf } from './refusal.ts';
+import { isConfirmed, refusalOf } from './refusal.ts';
 import { stepRepair, type Repair } from './repair.ts';
 import { floorWithout, type RingRecord, type Site } from './ring-record.ts';
 import { isInSync, isPeerCurrent, type DrbdState } from './state.ts';
@@ -103,14 +103,16 @@ function observe(before: KeeperMemory, { ring, drbd, nowMs }: KeeperFacts): Keep
 
 function historyOf(memory: KeeperMemory, facts: KeeperFacts, mustStop: boolean): DiskHistory {
   const { drbd, ring } = facts;
-  if (drbd === null) return { isProven: facts.isProven, isIntact: facts.isIntact };
+  if (drbd === null)
+    return { isProven: facts.isProven, isIntact: facts.isIntact, isConfirmed: false };
   const isDetached = drbd.disk === 'Diskless' || drbd.disk === 'Consistent';
   const isIntact = facts.isIntact && isDetached && drbd.link !== 'connected';
+  const disk = { isIntact, isConfirmed: isConfirmed(drbd, facts) };
   // Without a floor, a keeper would not learn of a forced grant.
   if (isInSync(drbd) && facts.misconfiguration === null)
-    return { isProven: facts.isProven || (ring?.floor ?? null) !== null, isIntact };
+    return { isProven: facts.isProven || (ring?.floor ?? null) !== null, ...disk };
   const isUnrecorded = ring?.isForced === true || (mustStop && writesUnfenced(memory, drbd, facts));
-  return { isProven: facts.isProven && !isUnrecorded, isIntact };
+  return { isProven: facts.isProven && !isUnrecorded, ...disk };
 }
 
 /** Somebody has resumed the writes by hand, or has turned the fencing off. */

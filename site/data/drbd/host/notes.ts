@@ -17,7 +17,15 @@ import { statePath } from '../../../../core/host/state-files.ts';
 export const NOTES = '/run/geobooth-drbd';
 
 type Note =
-  'setup' | 'phase' | 'state' | 'stops' | 'intact' | 'replace' | 'released' | `fence.${string}`;
+  | 'setup'
+  | 'phase'
+  | 'state'
+  | 'stops'
+  | 'intact'
+  | 'confirmed'
+  | 'replace'
+  | 'released'
+  | `fence.${string}`;
 
 const pathOf = (resource: string, note: Note): string => join(NOTES, `${resource}@${note}`);
 

@@ -4,7 +4,12 @@ import { runBounded } from '../../../../core/host/bounded-program.ts';
 import { systemLog } from '../../../../core/host/system-log.ts';
 import { stableReportText, type KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import { reasonOf } from '../../any-kind/reason.ts';
-import { newMemory, type KeeperFacts, type KeeperMemory } from '../decide/facts.ts';
+import {
+  newMemory,
+  type DiskHistory,
+  type KeeperFacts,
+  type KeeperMemory,
+} from '../decide/facts.ts';
 import type { Repair } from '../decide/repair.ts';
 import { faultText } from '../decide/settings.ts';
 import type { DrbdState } from '../decide/state.ts';
@@ -86,6 +91,7 @@ async function round(keeper: Keeper): Promise<number> {
   const drbd = await pollState(resource);
   if (keeper.settings.dueMs === 0) checkSettings(keeper, drbd, nowMs);
   const { settings, repairFailures } = keeper;
+  const isReleased = notes.readNote(resource, 'released') !== null;
   const facts: KeeperFacts = {
     ...keeper,
     nowMs,
@@ -94,13 +100,12 @@ async function round(keeper: Keeper): Promise<number> {
     drbd,
     ring,
     isFenceAsked: handlers.length > 0,
-    misconfiguration:
-      notes.readNote(resource, 'released') === null
-        ? settings.fault
-        : 'its release has not finished',
+    isReleased,
+    misconfiguration: isReleased ? 'its release has not finished' : settings.fault,
     unreadable: settings.failure,
     isProven: notes.isProven(keeper.stateDir, resource),
     isIntact: notes.readNote(resource, 'intact') !== null,
+    isConfirmed: notes.readNote(resource, 'confirmed') !== null,
     isReplacing: nowMs < Number(notes.readNote(resource, 'replace')),
     attachFailure: repairFailures.attach ?? null,
     failures: [keeper.failure, drbd?.link === 'alone' && repairFailures.connect].filter(
@@ -134,7 +139,7 @@ function publish(keeper: Keeper, { verdict, report, memory }: KeeperStep, phase:
 async function perform(keeper: Keeper, step: KeeperStep, facts: KeeperFacts): Promise<void> {
   const { resource, drbd, version } = facts;
   const { history, change, writes, repair } = step;
-  if (history.isIntact !== facts.isIntact) notes.writeNote(resource, 'intact', null);
+  noteHistory(history, facts);
   if (drbd === null) return;
   if (repair !== null) void runRepair(keeper, repair, drbd);
   if (writes === 'resume') resumeWrites(drbd.volumes.map(({ minor }) => minor));
@@ -153,6 +158,13 @@ async function perform(keeper: Keeper, step: KeeperStep, facts: KeeperFacts): Pr
   if (history.isProven === facts.isProven) return;
   await notes.storeProven(keeper.stateDir, resource, history.isProven);
   onNews();
+}
+
+function noteHistory({ isConfirmed, isIntact }: DiskHistory, before: KeeperFacts): void {
+  const { resource } = before;
+  if (isConfirmed !== before.isConfirmed)
+    notes.writeNote(resource, 'confirmed', isConfirmed ? '' : null);
+  if (isIntact !== before.isIntact) notes.writeNote(resource, 'intact', null);
 }
 
 async function runRepair(

@@ -26,8 +26,9 @@ import {
 } from './host-operation.ts';
 import { surveyDrbd, writeConfiguration, type FoundDrbd } from './survey.ts';
 
+/** `listed`: the resources of a ring file, which `geo apply` orders in a step of its own. */
 export const protect =
-  (resource: string): WorkFor =>
+  (resource: string, listed: readonly string[] = []): WorkFor =>
   async (site) => {
     const { ticket, view } = site;
     const found = surveyDrbd(resource);
@@ -40,7 +41,7 @@ export const protect =
     const tied = users.filter(({ ties }) => ties.some((one) => one.ticket === ticket));
     const unordered = tied
       .map(({ id }) => id)
-      .filter((id) => !own || !isOrderedAfter(root, ticket, id));
+      .filter((id) => !listed.includes(id) && (!own || !isOrderedAfter(root, ticket, id)));
     const steps = [
       readNote(resource, 'released') !== null && resumeStep(resource),
       found.edit !== null && editStep(resource, found.edit),

@@ -21,8 +21,8 @@ afterEach(async () => {
 });
 
 test.each<[CibRequest, string]>([
-  [{ kind: 'show' }, 'nothing was changed'],
-  [{ kind: 'pending' }, 'nothing was changed'],
+  [{ kind: 'show' }, 'try again'],
+  [{ kind: 'pending' }, 'try again'],
   [{ kind: 'cleanup', resources: ['web'] }, 'The change may have been made'],
   [{ kind: 'configure', base: '0.1', document: '' }, 'The change may have been made'],
 ])('%o without an answer: %s', async (request, says) => {

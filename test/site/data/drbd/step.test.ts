@@ -30,6 +30,8 @@ const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
   isFenceAsked: false,
   isProven: true,
   isIntact: false,
+  isConfirmed: true,
+  isReleased: false,
   isReplacing: false,
   isRepairing: false,
   misconfiguration: null,
@@ -46,6 +48,7 @@ const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
     volumes: [],
     sizeBytes: 100,
     outOfSyncBytes: 0,
+    isResyncPaused: false,
     pendingAt: null,
     ...drbd,
   },
@@ -160,6 +163,7 @@ test.each<[string, Situation, string]>([
     'declines',
   ],
   ['one that the ring has never seen', { ring: { floor: null } }, 'declines'],
+  ['one whose release was interrupted', { isReleased: true }, 'declines'],
   ['an outdated disk', { drbd: { disk: 'Outdated' } }, 'declines'],
   [
     'an outdated disk that is forced',
@@ -180,6 +184,17 @@ test.each<[string, Situation, string]>([
     drbd: { ...alone, isPrimary: false, ...situation.drbd },
   };
   expect(play(asked, asked).verdict).toBe(verdict);
+});
+
+test.each<[string, Situation, boolean]>([
+  ['nothing says which disk has failed first', {}, true],
+  ['it has stayed attached since it met the other disk', { isConfirmed: true }, false],
+  ['the other site is behind', marked, false],
+  ['the other site has served without its disk', { ring: { floor: floorWithout('B') } }, false],
+])('judges a disk whose peer has none, if %s', (_, situation, declines) => {
+  const drbd = { isPrimary: false, peerDisk: 'Diskless' } as const;
+  const { report } = play({ phase: 'standby', isConfirmed: false, drbd, ...situation });
+  expect(report.summary.declines).toBe(declines);
 });
 
 test('a holder whose disk hangs is not advised to move the ticket', () => {
@@ -256,6 +271,14 @@ describe('a standby', () => {
     const at = (nowMs: number) => standby({ disk: 'Diskless' }, {}, { nowMs, attachFailure });
     expect(play(at(0), at(5000)).repair).toBe('attach');
     expect(play(at(0), at(5000), at(6000), at(15_000)).repair).toBe(repair);
+  });
+
+  test('keeps trying, and asks for no new copy, if DRBD refuses it although it gives way', () => {
+    const rounds = Array.from({ length: 20 }, (_, n) =>
+      standby(refused, {}, { nowMs: n * 20_000 }),
+    );
+    expect(codesOf(play(...rounds))).toEqual(['copy-not-ready']);
+    expect(play(...rounds).repair).toBe('connect-and-discard');
   });
 
   test('asks for an operator if DRBD keeps refusing it after a forced grant', () => {
