@@ -177,6 +177,8 @@ export interface DataResource {
   readonly noun: string;
   /** The parameters on which all sites should agree, by their keys in the ring file. */
   readonly comparedFacts: (parameters: Texts) => Texts;
+  /** Its setup takes over data that is in use without a stop. */
+  readonly adoptsInUse?: true;
   /** The promotable resource that its setup is going to create, as far as orders and stop times depend on it. */
   readonly plannedResource: (
     wanted: WantedData,

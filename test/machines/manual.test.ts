@@ -29,21 +29,17 @@ describeWith(['root', 'qemu'], 'the page on DRBD', () => {
     expect(await expectProtected(scene)).toBe(scene.lab.paris);
   });
 
-  test(
-    'a release and another protect leave the service running',
-    { timeout: STEP_MS },
-    async () => {
-      const { paris } = scene.lab;
-      const [server, file] = [await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')];
-      await paris.say('geo drbd release shop');
-      expect(await paris.say('cat /etc/drbd.d/r0.res; drbdsetup show r0')).not.toMatch(/fenc/);
-      await untilStatus(scene, /UNPROTECTED: lyon is behind/);
-      await type(scene, 'Protect an existing resource');
-      await expectProtected(scene);
-      expect([await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')]).toEqual([
-        server,
-        file,
-      ]);
-    },
-  );
+  test('a release and another apply leave the service running', { timeout: STEP_MS }, async () => {
+    const { paris } = scene.lab;
+    const [server, file] = [await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')];
+    await paris.say('geo drbd release shop');
+    expect(await paris.say('cat /etc/drbd.d/r0.res; drbdsetup show r0')).not.toMatch(/fenc/);
+    await untilStatus(scene, /UNPROTECTED: lyon is behind/);
+    await type(scene, 'Start the service');
+    await expectProtected(scene);
+    expect([await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')]).toEqual([
+      server,
+      file,
+    ]);
+  });
 });

@@ -16,7 +16,7 @@ import type { WantedSite, Part, WantedData, Difference, FoundCluster } from '../
 import { noValues, type WantedResource, dataAgent, dataResourceId, kindFor } from '../model.ts';
 import { differenceAbout, differencesOf, clusterParts, keyOfPart, resourcePart } from '../parts.ts';
 import type { ClusterSurvey } from '../tasks.ts';
-import { modelOf, transitionOf } from './change-site.ts';
+import { modelOf, transitionOf, type SiteChange } from './change-site.ts';
 import { faultsOfResult } from './check-result.ts';
 import { formerTiesIn } from './former-ties.ts';
 import { matchResource } from './match-resource.ts';
@@ -60,7 +60,9 @@ export function planSite(
   );
   const isChanged = differences.length > 0 && !hasErrors(problems);
   const change = { ...definition, root: base, after, wanted, isInScope };
-  const transition = isChanged ? transitionOf(change, context, moment) : null;
+  const transition = isChanged
+    ? transitionOf(afterAdoption(change, root, context), context, moment)
+    : null;
   const model = modelOf(next, context, moment);
   return {
     next,
@@ -74,6 +76,21 @@ export function planSite(
       ...(isChanged ? newFindings(base, withNeededSchema(base, next).root) : []),
     ],
   };
+}
+
+/** Data that is adopted is promoted before any resource is ordered after it, so those orders restart nothing. */
+function afterAdoption(change: SiteChange, root: XmlElement, context: ClusterContext): SiteChange {
+  const adopted = change.wanted.databases
+    .filter((data) => kindFor(context.kinds, data)?.adoptsInUse === true)
+    .map(dataResourceId)
+    .filter((name) => findResource(root, name) === null);
+  if (adopted.length === 0) return change;
+  const resources = change.wanted.resources.map((one) => ({
+    ...one,
+    after: one.after.filter((name) => !adopted.includes(name)),
+  }));
+  const wanted = { ...change.wanted, resources };
+  return { ...change, ...newDefinition(change.root, wanted, context, change.isInScope), wanted };
 }
 
 /** What the plan of a site has found out, without its agents' checks. */

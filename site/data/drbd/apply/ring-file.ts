@@ -68,6 +68,7 @@ export const drbdInRingFile: RingFileKind = {
   noun: 'disk',
   schema: FileDrbd,
   comparedFacts: ({ resource = '' }) => ({ resource }),
+  adoptsInUse: true,
   plannedResource: ({ ticket, parameters }) => ({
     parameters: { ...parameters, ticket },
     meta: {},

@@ -61,7 +61,8 @@ export async function pollState(resource: string): Promise<DrbdState | null> {
   const limits = { timeoutMs: ASK_MS, graceMs: 0, outputCharactersMax: 1 << 20, isFrequent: true };
   const program = { file: 'drbdsetup', args: [...EVENTS, resource], environment: process.env };
   const end = await new Promise<ProgramEnd>((done) => runBounded({ ...program, ...limits }, done));
-  if (end.kind !== 'ended') throw new Error(`drbdsetup has not reported the state of ${resource}`);
+  if (end.kind !== 'ended' || end.code !== 0)
+    throw new Error(`drbdsetup has not reported the state of ${resource}`);
   return stateIn(end.stdout);
 }
 

@@ -1,6 +1,8 @@
 /** What `geo apply` plans for the key `drbd`. */
 import { expect, test } from 'vitest';
 import { exportRing } from '../../../../core/apply/ring/export-ring.ts';
+import { writeXml } from '../../../../core/cluster/xml/element.ts';
+import { readXml } from '../../../../core/cluster/xml/read.ts';
 import {
   cibWith,
   LYON,
@@ -89,4 +91,26 @@ test.each([
 test('exports the key', () => {
   const { content } = exportRing(surveyed(wanted(MEMBERS), [setUp(), setUp()]), () => false);
   expect(content.tickets.web.drbd).toEqual({ resource: 'r0' });
+});
+
+test.each([
+  ['drbd: { resource: r0 }', 0],
+  ['postgres: {}', 1],
+])('adding "%s" to a running service needs %i interruptions', (key, count) => {
+  const fileOf = (data: string) =>
+    wanted(
+      `${MEMBERS}tickets: { web: { ${data} resources: [{ name: app, agent: ocf:geobooth:dummy }] } }\n`,
+    );
+  const status = `<status>
+    <node_state id="1" uname="host" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="1"><lrm_resources>
+      <lrm_resource id="app" class="ocf" provider="geobooth" type="dummy">
+        <lrm_rsc_op id="app_last_0" operation="start" call-id="1" rc-code="0" op-status="0" interval="0" transition-key="1:1:0:x"/>
+      </lrm_resource>
+    </lrm_resources></lrm></node_state>
+    <tickets><ticket_state id="web" granted="true" last-granted="1"/></tickets>
+  </status></cib>`;
+  const running = writeXml(planned(cibWith(), fileOf('')).next).replace(/<status[^]*/, status);
+  const plan = planned(readXml(running, 'cib').value, fileOf(`${key},`));
+  expect(plan.differences).toMatchObject([{ name: 'app' }]);
+  expect(plan.interruptions).toHaveLength(count);
 });
