@@ -7,6 +7,7 @@ import { type Instant, after } from '../../core/base/instant.ts';
 import { problem, type Problem } from '../../core/base/problem.ts';
 import { stillActive } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { sceneOf } from '../../core/cluster/scheduler/host-state.ts';
+import { isForMove } from '../../core/ring/member/geo-attributes.ts';
 import type { TicketCommit } from '../../core/ring/member/ports.ts';
 import type { Moment } from './contract.ts';
 import { type EmbeddedState, scheduleContextOf } from './state.ts';
@@ -27,7 +28,9 @@ export function beginLeaving(turn: Turn): void {
 export function advanceLeaving(turn: Turn): void {
   const { leaving } = turn.state;
   if (leaving === null || leaving.isDone) return;
-  const held = heldWithLease(turn.state).filter((ticket) => !leaving.givenAway.includes(ticket));
+  const held = [...heldWithLease(turn.state), ...beingMoved(turn.state)].filter(
+    (ticket) => !leaving.givenAway.includes(ticket),
+  );
   const tickets = idleOf(turn, held);
   if (tickets.length > 0)
     emit(turn, { kind: 'give-up', tickets, reason: 'its host is shutting down' });
@@ -38,6 +41,14 @@ export function advanceLeaving(turn: Turn): void {
   };
   if (isDone) emit(turn, { kind: 'change', change: { kind: 'left' } });
 }
+
+/** Their move may not get as far as the revoke before this daemon ends, and the other sites would then wait for the lease. */
+const beingMoved = ({ grants, cib }: EmbeddedState): readonly string[] =>
+  [...grants].flatMap(([ticket, { granted, stopAt }]) => {
+    const known = cib.tickets.get(ticket);
+    const isMoved = known?.isStandby === true && isForMove(known.attributes);
+    return granted && stopAt !== null && isMoved ? ticket : [];
+  });
 
 /** An agent that still runs so long after its timeout waits for a dead disk: not even KILL ends it. */
 const HUNG_AFTER_MS = 15_000;
