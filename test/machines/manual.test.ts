@@ -35,6 +35,9 @@ describeWith(['root', 'qemu'], 'the page on DRBD', () => {
     await paris.say('geo drbd release shop');
     expect(await paris.say('cat /etc/drbd.d/r0.res; drbdsetup show r0')).not.toMatch(/fenc/);
     await untilStatus(scene, /UNPROTECTED: lyon is behind/);
+    await paris.say('printf /bin/true >/sys/module/drbd/parameters/usermode_helper');
+    const { stdout } = await paris.run('geo drbd protect shop r0 --dry-run');
+    await paris.say(/run: (printf .*) \[drbd-settings\]/.exec(stdout)?.[1] ?? expect.fail(stdout));
     await type(scene, 'Start the service');
     await expectProtected(scene);
     expect([await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')]).toEqual([

@@ -133,7 +133,7 @@ function unsafeSettings(facts: KeeperFacts): readonly Obstacle[] {
   if (misconfiguration === null)
     return unreadable === null
       ? []
-      : [{ code, message: `DRBD cannot run its handler; correct its files: ${unreadable}` }];
+      : [{ code, message: `DRBD cannot run its handler until this is corrected: ${unreadable}` }];
   const message = `${resource} can acknowledge writes that the other site lacks; ${misconfiguration}`;
   return [{ code, message, next: `geo drbd protect ${ticket} ${resource}` }];
 }

@@ -33,7 +33,7 @@ export interface KeeperFacts extends DiskHistory {
   readonly isFenceAsked: boolean;
   /** Why DRBD could acknowledge writes that the peer lacks, without asking first; null: its settings are safe. */
   readonly misconfiguration: string | null;
-  /** Why `drbdadm` cannot read the resource, so that it could not run the handler either. */
+  /** Why DRBD could not run the handler, such as a file that `drbdadm` cannot read. */
   readonly unreadable: string | null;
   /** `geo drbd release` has begun, so the agent no longer promotes DRBD. */
   readonly isReleased: boolean;

@@ -164,6 +164,8 @@ interface Standing {
 function fenceOf(facts: KeeperFacts, { mayWrite, isDoomed }: Standing): KeeperStep['fence'] {
   const { drbd, isFenceAsked } = facts;
   if (!isFenceAsked) return null;
+  // Until the writes have been failed, the waiting handler replaces a keeper that dies.
+  if (isDoomed && drbd?.isPrimary === true && drbd.suspension !== null) return null;
   // DRBD asks again when it loses the new connection.
   if (isDoomed || drbd === null || drbd.link === 'connected') return 'refused';
   return mayWrite ? 'fenced' : null;

@@ -23,6 +23,7 @@ type Note =
   | 'stops'
   | 'intact'
   | 'confirmed'
+  | 'adjusted'
   | 'replace'
   | 'released'
   | `fence.${string}`;

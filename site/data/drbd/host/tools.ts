@@ -76,6 +76,17 @@ function handlerOf(name: string, resource: string): string {
   return command.startsWith('/') && existsSync(command) ? realpathSync(command) : command;
 }
 
+const HELPER = '/sys/module/drbd/parameters/usermode_helper';
+
+/** The kernel runs every handler through one program, which Ganeti and Kubernetes installations replace. null: it is drbdadm. */
+export function helperFault(): string | null {
+  if (!existsSync(HELPER)) return null;
+  const helper = readFileSync(HELPER, 'utf8').trim();
+  return helper.endsWith('/drbdadm') && existsSync(helper)
+    ? null
+    : `the kernel calls "${helper}" instead of drbdadm; remove usermode_helper from /etc/modprobe.d, and run: printf %s "$(command -v drbdadm)" >${HELPER}`;
+}
+
 export interface Configuration {
   /** What would bring the resource up. It has the shared secret. */
   readonly commands: string;

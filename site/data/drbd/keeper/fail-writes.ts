@@ -2,18 +2,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { killAll } from '../../../io/kill/kill-all.ts';
 import type { DrbdState } from '../decide/state.ts';
+import { writeNote } from '../host/notes.ts';
 import { ask, eventsOf, stateOf } from '../host/tools.ts';
 import { processesUsing, serverInKernel } from '../host/users.ts';
 
 const DRBD_MAJOR = '147';
 const DETACH_MS = 10_000;
 
-/** `onDetach` is called before the keeper detaches a disk that is up to date. */
+/** `onProgress` is called between the steps, which together can take longer than a round may. */
 export async function failWrites(
   resource: string,
   version: string,
   { volumes }: DrbdState,
-  onDetach: () => void,
+  onProgress: () => void,
 ): Promise<void> {
   const minors = volumes.map(({ minor }) => minor);
   const killUsers = (): boolean =>
@@ -29,11 +30,13 @@ export async function failWrites(
       `the suspended writes of ${resource} cannot be ended, because ${server} could acknowledge them; restore the link of DRBD or the quorum, or reset this host`,
     );
   if (!killUsers()) throw new Error(`cannot kill all processes that use ${resource}`);
+  onProgress();
   disconnect(resource);
   // If the disk answers a request after a forced detach, the kernel panics.
   await untilGone(resource, / lower-pending:[1-9]/, 'hangs; reset this host');
   const before = stateOf(resource);
-  if (before?.disk === 'UpToDate') onDetach();
+  if (before?.disk === 'UpToDate') writeNote(resource, 'intact', '');
+  onProgress();
   for (const { minor, disk } of before?.volumes ?? [])
     if (disk !== 'Diskless') ask('drbdsetup', 'detach', minor, '--force');
   // While a disk is only Failed, a resume gives it a new generation, which DRBD later takes for a split brain.

@@ -15,7 +15,14 @@ import { faultText } from '../decide/settings.ts';
 import type { DrbdState } from '../decide/state.ts';
 import { afterStored, PAUSE_MS, stepKeeper, VALID_MS, type KeeperStep } from '../decide/step.ts';
 import * as notes from '../host/notes.ts';
-import { configurationOf, pollState, run, runningFaults, versionOfDrbd } from '../host/tools.ts';
+import {
+  configurationOf,
+  helperFault,
+  pollState,
+  run,
+  runningFaults,
+  versionOfDrbd,
+} from '../host/tools.ts';
 import { failWrites, resumeWrites } from './fail-writes.ts';
 import { hereOf, linkToRing, type RingLink } from './ring-link.ts';
 
@@ -66,12 +73,21 @@ function checkSettings(keeper: Keeper, drbd: DrbdState | null, nowMs: number): v
   try {
     faults = runningFaults(keeper.resource).map(faultText);
     faults = [...faults, ...configurationOf(keeper.resource).faults.map(faultText)];
+    failure = helperFault();
   } catch (thrown) {
     failure = reasonOf(thrown);
   }
   const [fault = null] = faults;
   const dueMs = nowMs + ((fault ?? failure) === null ? CHECK_SETTINGS_MS : PAUSE_MS.calm);
   keeper.settings = { dueMs, fault, failure };
+}
+
+/** The first report must cover the settings, and so must the one after `geo drbd protect` has changed them. */
+function checkNewSettings(keeper: Keeper, drbd: DrbdState | null, nowMs: number): void {
+  const isAdjusted = notes.readNote(keeper.resource, 'adjusted') !== null;
+  if (isAdjusted) keeper.settings = { ...keeper.settings, dueMs: 0 };
+  if (keeper.settings.dueMs === 0) checkSettings(keeper, drbd, nowMs);
+  if (isAdjusted) notes.writeNote(keeper.resource, 'adjusted', null);
 }
 
 const differs = (sent: KeeperReport | null, report: KeeperReport): boolean =>
@@ -89,7 +105,7 @@ async function round(keeper: Keeper): Promise<number> {
   const [nowMs, handlers] = [notes.sinceBootMs(), notes.waitingHandlers(resource)];
   const phase = notes.readNote(resource, 'phase') || 'standby';
   const drbd = await pollState(resource);
-  if (keeper.settings.dueMs === 0) checkSettings(keeper, drbd, nowMs);
+  checkNewSettings(keeper, drbd, nowMs);
   const { settings, repairFailures } = keeper;
   const isReleased = notes.readNote(resource, 'released') !== null;
   const facts: KeeperFacts = {
@@ -149,7 +165,7 @@ async function perform(keeper: Keeper, step: KeeperStep, facts: KeeperFacts): Pr
       'writes',
       'killing the users of the device and failing the suspended writes, so that the service can stop',
     );
-    await failWrites(resource, version, drbd, () => notes.writeNote(resource, 'intact', ''));
+    await failWrites(resource, version, drbd, () => publish(keeper, step, facts.phase));
   } else say(keeper, 'writes', '');
   if (change !== null) {
     await keeper.link.change(change, step.memory.token);

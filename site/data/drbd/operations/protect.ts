@@ -49,7 +49,7 @@ export const protect =
       isPrimary && !view.copies.isGranted && grantStep(site),
       !own && createStep(site, resource, { linbit, isPrimary }),
       // Before the keeper runs, nothing would answer the handler.
-      found.needsAdjust && adjustStep(resource),
+      found.needsAdjust && adjustStep(site, resource),
       unordered.length > 0 && orderStep(site, unordered),
     ].filter((step) => step !== false);
     const results = [
@@ -70,7 +70,7 @@ const nextSteps = (
 ): readonly string[] =>
   [
     view.sites.every(({ note }) => note === undefined) &&
-      `the other site needs the same command; "geo drbd status ${ticket}" shows both`,
+      `unless the other site is protected already, it needs the same command; "geo drbd status ${ticket}" shows both`,
     !isUsed &&
       `order each resource that uses it: geo constraint order promote ${drbdId(ticket)}-clone then start RESOURCE`,
     view.copies.holder === null &&
@@ -203,12 +203,15 @@ const createStep = (
   },
 });
 
-const adjustStep = (resource: string): HostStep => ({
+const adjustStep = (site: OwnSite, resource: string): HostStep => ({
   what: `give the running ${resource} the settings of its file`,
-  action: async () => {
+  action: async (signal) => {
     await run('drbdadm', 'adjust', resource);
     const faults = runningFaults(resource);
     if (faults.length > 0) throw new Error(faults.map(faultText).join('; '));
+    if (readNote(resource, 'setup') === null) return;
+    writeNote(resource, 'adjusted', '');
+    await waitFor(site, 'the keeper', signal, () => readNote(resource, 'adjusted') === null);
   },
 });
 

@@ -57,7 +57,7 @@ export const release: WorkFor = async (site) => {
   const results = [
     `geobooth no longer manages ${resource} at this site, where it ${role}`,
     view.copies.isGranted
-      ? `the other site does not take over until you protect ${resource} again, or run here: geo booth ticket copy ${ticket} other current`
+      ? `the other site does not take over until you protect ${resource} again; if something else keeps its disk in sync from now on, run here: geo booth ticket copy ${ticket} other current`
       : `a service on ${resource} cannot fail over to this site until you protect it again`,
   ];
   return { steps, results };

@@ -7,6 +7,7 @@ import type { DrbdState } from '../decide/state.ts';
 import {
   configurationOf,
   fileOf,
+  helperFault,
   runningFaults,
   stateOf,
   versionOfDrbd,
@@ -54,7 +55,7 @@ function readResource(resource: string): Configuration {
 /** Throws if the resource cannot be protected as it is. */
 export function surveyDrbd(resource: string): FoundDrbd {
   const { commands, faults } = readResource(resource);
-  const why = unsupported(versionOfDrbd(), commands);
+  const why = unsupported(versionOfDrbd(), commands) ?? helperFault();
   if (why !== null) throw new UnsafeSettings(`geobooth cannot keep ${resource} safe: ${why}`);
   const path = fileOf(resource);
   const before = readConfiguration(path);

@@ -103,7 +103,9 @@ describe('suspended writes', () => {
   test('wait for a daemon that restarts, and fail when the resources begin to stop', () => {
     const at = (nowMs: number) => play({}, { ...suspended, ring: null, nowMs });
     expect(at(30_999)).toMatchObject({ fence: null, writes: null });
-    expect(at(31_000)).toMatchObject({ fence: 'refused', writes: 'fail' });
+    expect(at(31_000)).toMatchObject({ fence: null, writes: 'fail' });
+    const failed = { ...suspended, drbd: alone, ring: null, nowMs: 32_000 };
+    expect(play({}, failed)).toMatchObject({ fence: 'refused', writes: null });
   });
 
   test('are resumed by the keeper if the handler is gone', () => {
