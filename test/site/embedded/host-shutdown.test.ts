@@ -1,6 +1,7 @@
 // What a site does when its host shuts down.
 import { expect, it } from 'vitest';
 import { after } from '../../../core/base/instant.ts';
+import { moveStandby } from '../../../core/ring/wire/extended-requests.ts';
 import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
 import { type Host, type HostOptions, boot, commit, finish, give, pass } from './host.ts';
 
@@ -39,6 +40,15 @@ it('resources stop in order under their ticket, which goes away when none runs a
   give(host, { kind: 'stop', stopResources: false });
   expect(host.isStopped).toBe(true);
   expect(host.running).toEqual(new Set());
+});
+
+it('a ticket whose move begins meanwhile is given away too', () => {
+  const host = leaving({ hanging: ['stop db'] });
+  const value = moveStandby.begin;
+  give(host, { kind: 'attribute', request: 900, ticket: 'U', name: 'standby', value });
+  expect(host.givenUp).toEqual([['T']]);
+  finish(host, 'stop db');
+  expect(host.givenUp).toEqual([['T'], ['U']]);
 });
 
 it('a renewal is stored meanwhile, a grant is refused', () => {
