@@ -34,8 +34,9 @@ export function checkRecovery({ ring, ticket, sites, reach, ledger }: DrbdRun, s
     reach.membersAt(name).filter((other) => !reach.wasSilent(other, name, 0)).length >= 2;
   /** drbd.md: a site that is behind does not take over, and neither does a disk that has not met the other one since it was attached. */
   const mayServe = (site: Site): boolean => {
-    const { disk, platter } = site.node;
-    const isKnown = disk === 'UpToDate' || (disk === 'Consistent' && site.notes.isIntact);
+    const { disk, platter, isUncompared } = site.node;
+    const isCurrent = disk === 'UpToDate' && (!isUncompared || sites.some(isBehind));
+    const isKnown = isCurrent || (disk === 'Consistent' && site.notes.isIntact);
     return (
       isKnown &&
       !platter.isBroken &&

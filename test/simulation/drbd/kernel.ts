@@ -44,6 +44,8 @@ export interface Node {
   peerDisk: Disk | null;
   link: 'StandAlone' | 'Connecting' | 'Connected';
   discards: boolean;
+  /** Only a connection to a peer without a disk has made its disk up to date. */
+  isUncompared: boolean;
   /** The generation that a primary without a disk serves. */
   exposed: Chain | null;
   /** A write that the local disk has, and that waits for the peer. */
@@ -120,6 +122,7 @@ const switchedOff = {
   peerDisk: null,
   link: 'StandAlone',
   discards: false,
+  isUncompared: false,
   exposed: null,
   pending: null,
   noticeAtMs: null,
@@ -278,8 +281,11 @@ function compare(pair: Pair, target: Node | null): void {
     if (pair.peerOf(target).platter.generation === target.platter.generation)
       beginGeneration(pair.peerOf(target));
   }
-  for (const node of pair.nodes)
-    if (node.disk === 'Consistent' || node.disk === 'Outdated') node.disk = 'UpToDate';
+  for (const node of pair.nodes) {
+    if (node.disk === 'Consistent' || node.disk === 'Outdated')
+      [node.disk, node.isUncompared] = ['UpToDate', true];
+    if (hasDisk(pair.peerOf(node))) node.isUncompared = false;
+  }
   settle(pair);
 }
 

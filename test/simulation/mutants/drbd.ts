@@ -22,8 +22,8 @@ const rows = [
     'drbd-trusts-consistent',
     'a disk is promoted after it has failed unnoticed',
     'refusal.ts',
-    "drbd.disk === 'Consistent' && !isIntact",
-    'false',
+    'doubtAbout(drbd, facts);',
+    'null;',
     'drbd-disk-fails-without-a-quorum',
   ],
   [
