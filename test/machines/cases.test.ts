@@ -17,7 +17,8 @@ import {
 } from './scene.ts';
 
 describeWith(['root', 'qemu'], 'known faults of DRBD', () => {
-  const scene = useScene(withoutDrbd);
+  // An emulated daemon needs over two minutes to restart, and the stops must not be due by then.
+  const scene = useScene(withoutDrbd.replace('expire: 250', 'expire: 340'));
   beforeAll(() => protectService(scene), STEP_MS);
 
   test(
@@ -42,7 +43,10 @@ describeWith(['root', 'qemu'], 'known faults of DRBD', () => {
       const { lab } = scene;
       await untilStatus(scene, /UNPROTECTED: lyon is behind/);
       await cutPower(scene, lab.paris);
-      await untilStatus(scene, /^shop (?:DOWN|nobody)[^.]*no failover, because lyon is behind/);
+      await untilStatus(
+        scene,
+        /(?:no site holds it|no holder is known)[^;]*; no failover, because lyon is behind/,
+      );
       await expectStopped(lab.lyon);
       await lab.paris.powerOn();
       await expectSafe(scene, await untilCommits(scene, lab.paris));
