@@ -103,9 +103,10 @@ function doubtAbout(drbd: DrbdState, facts: KeeperFacts): string | null {
   if (drbd.disk === 'Outdated') return 'DRBD has marked it as outdated';
   if (drbd.disk === 'Consistent' && !isIntact) return NOT_COMPARED;
   if (ring === null) return null;
-  if (ring.floor === floorWithout(ring.self.address))
-    return 'the service has run on after this disk had failed';
   if (ring.floor === null && ring.takesFloor && drbd.peerDisk === null)
     return 'the ring has never seen it together with the other disk';
-  return isIntact || isConfirmed(drbd, facts) || isLastCopy(ring) ? null : NOT_COMPARED;
+  if (isIntact || isConfirmed(drbd, facts)) return null;
+  if (ring.floor === floorWithout(ring.self.address))
+    return 'the service has run on after this disk had failed';
+  return isLastCopy(ring) ? null : NOT_COMPARED;
 }

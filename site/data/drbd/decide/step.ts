@@ -147,8 +147,10 @@ const hasOwnCopy = ({ isPrimary, disk }: DrbdState): boolean => !isPrimary || di
 
 /** Storing a floor also ends the waiver of a forced grant, which the promotion needs. */
 function floorChange({ drbd, ring }: Held): WantedCopy | null {
-  if (!ring.takesFloor || !(drbd.isPrimary || isInSync(drbd))) return null;
-  const value = floorWithout(drbd.disk === 'UpToDate' ? null : ring.self.address);
+  // The disk may have caught up while no site held the ticket. Otherwise it would have been refused.
+  const hasCaughtUp = !ring.isForced && ring.floor === floorWithout(ring.self.address);
+  if (!ring.takesFloor || !(drbd.isPrimary || isInSync(drbd) || hasCaughtUp)) return null;
+  const value = floorWithout(hasOwnCopy(drbd) ? null : ring.self.address);
   return value === ring.floor && !ring.isForced ? null : { kind: 'floor', value };
 }
 

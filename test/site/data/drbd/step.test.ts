@@ -161,7 +161,7 @@ test.each<[string, Situation, string]>([
   ],
   [
     'one that has failed while the service ran on',
-    { ring: { floor: floorWithout('A') } },
+    { ring: { floor: floorWithout('A') }, isConfirmed: false },
     'declines',
   ],
   ['one that the ring has never seen', { ring: { floor: null } }, 'declines'],
@@ -197,6 +197,14 @@ test.each<[string, Situation, boolean]>([
   const drbd = { isPrimary: false, peerDisk: 'Diskless' } as const;
   const { report } = play({ phase: 'standby', isConfirmed: false, drbd, ...situation });
   expect(report.summary.declines).toBe(declines);
+});
+
+test('a failed disk that has caught up since then corrects the floor before its promotion', () => {
+  const drbd = { ...alone, isPrimary: false };
+  expect(play({ phase: 'promote', drbd, ring: { floor: floorWithout('A') } })).toMatchObject({
+    verdict: 'waits',
+    change: { kind: 'floor', value: floorWithout(null) },
+  });
 });
 
 test('a holder whose disk hangs is not advised to move the ticket', () => {
