@@ -31,6 +31,11 @@ export const notFollowed: readonly (readonly [problem: string, command: string, 
     'geo drbd protect',
     'DRBD needs a kernel of its own; test/machines/linbit.test.ts runs the command',
   ],
+  [
+    'copy-unusable',
+    'geo drbd standby',
+    'DRBD needs a kernel of its own; test/machines/hosts.test.ts runs the command',
+  ],
   ['certificate', 'geo host auth', 'the row runs it, but not as a copy, because it needs a token'],
   [
     'stops-too-long',

@@ -44,7 +44,7 @@ export interface Node {
   peerDisk: Disk | null;
   link: 'StandAlone' | 'Connecting' | 'Connected';
   discards: boolean;
-  /** Only a connection to a peer without a disk has made its disk up to date. */
+  /** Its disk has not met the other one since it was attached. */
   isUncompared: boolean;
   /** The generation that a primary without a disk serves. */
   exposed: Chain | null;
@@ -282,8 +282,7 @@ function compare(pair: Pair, target: Node | null): void {
       beginGeneration(pair.peerOf(target));
   }
   for (const node of pair.nodes) {
-    if (node.disk === 'Consistent' || node.disk === 'Outdated')
-      [node.disk, node.isUncompared] = ['UpToDate', true];
+    if (node.disk === 'Consistent' || node.disk === 'Outdated') node.disk = 'UpToDate';
     if (hasDisk(pair.peerOf(node))) node.isUncompared = false;
   }
   settle(pair);
@@ -310,6 +309,7 @@ function attach(pair: Pair, node: Node): boolean {
   if (isConnected ? !isLinked(pair) : node.isPrimary) return false;
   node.disk =
     platter.stored === 'Consistent' && platter.isPeerOutdated ? 'UpToDate' : platter.stored;
+  node.isUncompared = true;
   if (!isConnected) {
     node.peerDisk = platter.isPeerOutdated ? 'Outdated' : null;
     return true;
