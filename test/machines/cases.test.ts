@@ -41,11 +41,11 @@ describeWith(['root', 'qemu'], 'known faults of DRBD', () => {
     { timeout: STEP_MS },
     async () => {
       const { lab } = scene;
-      await untilStatus(scene, /UNPROTECTED: lyon is behind/);
+      await untilStatus(scene, /UNPROTECTED: lyon is (?:\S+ \w+ )?behind/);
       await cutPower(scene, lab.paris);
       await untilStatus(
         scene,
-        /(?:no site holds it|no holder is known)[^;]*; no failover, because lyon is behind/,
+        /(?:no site holds it|no holder is known)[^;]*; no failover, because lyon is (?:\S+ \w+ )?behind/,
       );
       await expectStopped(lab.lyon);
       await lab.paris.powerOn();

@@ -55,7 +55,7 @@ describeWith(['root', 'qemu'], 'whole machines', () => {
     const { lab, client } = scene;
     await lab.cloud.say('geo move shop lyon');
     await lab.cut(lab.lyon, 'data');
-    await untilStatus(scene, /UNPROTECTED: paris is behind/);
+    await untilStatus(scene, /UNPROTECTED: paris is (?:\S+ \w+ )?behind/);
     await untilCommits(scene, lab.lyon);
     await lab.cloud.say('geo revoke shop lyon');
     await lab.cloud.say('geo grant shop paris --force');

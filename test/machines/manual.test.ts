@@ -34,7 +34,7 @@ describeWith(['root', 'qemu'], 'the page on DRBD', () => {
     const [server, file] = [await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')];
     await paris.say('geo drbd release shop');
     expect(await paris.say('cat /etc/drbd.d/r0.res; drbdsetup show r0')).not.toMatch(/fenc/);
-    await untilStatus(scene, /UNPROTECTED: lyon is behind/);
+    await untilStatus(scene, /UNPROTECTED: lyon is (?:\S+ \w+ )?behind/);
     await paris.say('printf /bin/true >/sys/module/drbd/parameters/usermode_helper');
     const { stdout } = await paris.run('geo drbd protect shop r0 --dry-run');
     await paris.say(/run: (printf .*) \[drbd-settings\]/.exec(stdout)?.[1] ?? expect.fail(stdout));
