@@ -14,7 +14,7 @@ import {
   type RingPlan,
 } from '../../apply/ring/plan.ts';
 import { fileText } from '../../base/file-text.ts';
-import { problem, unlessForced, type Problem } from '../../base/problem.ts';
+import { hasErrors, problem, unlessForced, type Problem } from '../../base/problem.ts';
 import type { MemberRole } from '../../base/role.ts';
 import { joinLines } from '../../ring/config/edit/text.ts';
 import type { Plan, Step } from '../plan.ts';
@@ -81,8 +81,11 @@ function planFor(survey: ApplySurvey): ApplyPlan {
       return { ...emptyPlan(), differences: survey.unjoined.map(mustJoin) };
     case 'running': {
       const plan = planRing(survey.input);
-      const consent = survey.input.isForced ? [] : missingConsent(plan.interruptions);
-      return { ...plan, problems: [...survey.problems, ...plan.problems, ...consent] };
+      const problems = [...survey.problems, ...plan.problems];
+      // Do not suggest --force for a run that would be refused with it too.
+      const isRefused = hasErrors(problems.filter(({ override }) => override === undefined));
+      const consent = survey.input.isForced || isRefused ? [] : missingConsent(plan.interruptions);
+      return { ...plan, problems: [...problems, ...consent] };
     }
   }
 }

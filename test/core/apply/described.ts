@@ -121,11 +121,25 @@ export function ringPlan(
   { holders = {}, flushMs = 1, prunes = false, ...consents } = {},
 ) {
   const file = wanted(text, prunes);
-  const factsFor = () => ({ rivals: 0, hasWitness: false, roundTripMs: 1, flushMs, limit: null });
-  const plan = planRing({ ...surveyed(file, hosts, holders), file, factsFor, prunes, ...consents });
+  const facts = () => ({ ...factsFor(), flushMs });
+  const plan = planRing({
+    ...surveyed(file, hosts, holders),
+    file,
+    factsFor: facts,
+    prunes,
+    ...consents,
+  });
   return {
     ...plan,
     codes: plan.problems.map(({ code }) => code),
     what: plan.steps.map(({ what }) => what),
   };
 }
+
+export const factsFor = () => ({
+  rivals: 0,
+  hasWitness: false,
+  roundTripMs: 1,
+  flushMs: 1,
+  limit: null,
+});

@@ -2,7 +2,19 @@
 import { describe, expect, test } from 'vitest';
 import { withSkippedSites } from '../../../core/cluster/cib/edit/apply-notes.ts';
 import { planRing } from '../../../core/apply/ring/plan-ring.ts';
-import { cibWith, LYON, MEMBERS, PARIS, planned, ringPlan, surveyed, wanted } from './described.ts';
+import { planApply } from '../../../core/operations/apply/plan-apply.ts';
+import { problem, unlessForced } from '../../../core/base/problem.ts';
+import {
+  cibWith,
+  factsFor,
+  LYON,
+  MEMBERS,
+  PARIS,
+  planned,
+  ringPlan,
+  surveyed,
+  wanted,
+} from './described.ts';
 
 const resource = (name, more = '') => `{ name: ${name}, agent: 'ocf:geobooth:dummy', ${more} }`;
 const file = (tickets) => `${MEMBERS}tickets: { ${tickets} }`;
@@ -237,3 +249,21 @@ test.each([
   );
   expect(ringPlan(`${tickets('')}ignore: [${name}]`, [{ root }, { root }]).codes).toEqual(codes);
 });
+
+test.each([
+  [
+    'is',
+    unlessForced(problem('apply-conflict', ''), false),
+    ['apply-conflict', 'apply-interrupts'],
+  ],
+  ['is not', problem('apply-conflict', ''), ['apply-conflict']],
+])(
+  '--force for an interruption %s suggested, as it would override the other error or not',
+  (_, found, codes) => {
+    const next = wanted(file(ticket('db', resource('b'))), true);
+    const hosts = hostsWith(`${ticket('web', resource('a'))}, ${ticket('db', resource('b'))}`);
+    const input = { ...surveyed(next, hosts, { web: LYON }), file: next, factsFor, prunes: true };
+    const { problems } = planApply({ stage: 'running', input, problems: [found] });
+    expect(problems.map(({ code }) => code)).toEqual(codes);
+  },
+);
