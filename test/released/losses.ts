@@ -25,8 +25,11 @@ const NULL_AT_TIMES: Readonly<Record<string, readonly string[]>> = {
   'geo booth history': ['term'],
 };
 
-/** The drift of a clock is declared as nullable too. It is null until a member has measured it, which a slow recording does not see. */
-const NULL_AT_FIRST = ['driftPpm'];
+/**
+ * These are declared as nullable too, and depend on how long the ring has run. The drift of a clock is null until it has been measured,
+ * and the former key from a minute after its change.
+ */
+const NULL_BY_AGE = ['driftPpm', 'formerKeyFingerprint'];
 
 /** What a script would trip over; one text for each line that has changed. */
 export function lossesIn(
@@ -46,7 +49,7 @@ export function lossesIn(
     const found =
       now === undefined
         ? ['not asked']
-        : lossesOf(entry, now, new Set([...nullable, ...NULL_AT_FIRST, ...more]));
+        : lossesOf(entry, now, new Set([...nullable, ...NULL_BY_AGE, ...more]));
     return found.length === 0 ? [] : [`${entry.line.join(' ')}: ${found.join('; ')}`];
   });
 }
