@@ -10,20 +10,26 @@ export interface DatabaseTable {
 const lagText = (bytes: number | undefined): string =>
   bytes === undefined ? '-' : sizeText(bytes);
 
+const LAGS = [
+  ['Receive lag', 'receiveLagBytes'],
+  ['Replay lag', 'replayLagBytes'],
+] as const;
+
 /** The first detail identifies the data, so it stands beside the version. */
 const DETAILS_BEFORE_LAGS = 1;
 
-/** A dash stands for a value that is unknown or does not apply. */
+/** A dash stands for a value that is unknown or does not apply. A column that no site reports is left out. */
 export function databaseTable(sites: readonly SiteDatabase[]): DatabaseTable {
   const labels = [
     ...new Set(sites.flatMap(({ details = [] }) => details.map(({ label }) => label))),
   ];
+  const lags = LAGS.filter(([, field]) => sites.some((one) => one[field] !== undefined));
   return {
     heads: [
       'Site',
       'Role',
       'Version',
-      ...labels.toSpliced(DETAILS_BEFORE_LAGS, 0, 'Receive lag', 'Replay lag'),
+      ...labels.toSpliced(DETAILS_BEFORE_LAGS, 0, ...lags.map(([head]) => head)),
     ],
     rows: sites.map(({ site, role, replication, details = [], ...one }) => [
       site,
@@ -31,12 +37,7 @@ export function databaseTable(sites: readonly SiteDatabase[]): DatabaseTable {
       one.version ?? '-',
       ...labels
         .map((label) => details.find((detail) => detail.label === label)?.text ?? '-')
-        .toSpliced(
-          DETAILS_BEFORE_LAGS,
-          0,
-          lagText(one.receiveLagBytes),
-          lagText(one.replayLagBytes),
-        ),
+        .toSpliced(DETAILS_BEFORE_LAGS, 0, ...lags.map(([, field]) => lagText(one[field]))),
     ]),
   };
 }

@@ -61,7 +61,8 @@ const stillReaches = (other: SeenMember, silent: SeenMember): boolean =>
   (contactAgoMs(silent) ?? 0) - (other.latest.agoMs ?? Infinity) > NOTICED_MS;
 
 function silenceFinding(one: SeenMember, seen: readonly SeenMember[]): Finding {
-  const { address, latest, heardAgoMs, member } = one;
+  const { address, latest, member } = one;
+  const heardAgoMs = contactAgoMs(one);
   const ago = heardAgoMs === null ? 'never heard' : `last heard ${spanText(heardAgoMs)} ago`;
   const reaching = seen.find((other) => stillReaches(other, one));
   if (reaching !== undefined) {

@@ -4,6 +4,8 @@ import { exitCode, type ExitCode } from '../../../core/client/exit-code.ts';
 import { unknownTicket } from '../../../core/ring/config/unknown-ticket.ts';
 import { databaseTroubles } from '../../../core/ring/report/database-troubles.ts';
 import { databaseTable } from '../../../core/ring/view/database-table.ts';
+import type { ReportedFinding } from '../../../core/ring/view/explanation.ts';
+import { withNames } from '../../../core/ring/view/member-names.ts';
 import { misusedBecause, type Call } from '../../../core/cli/terminal/command.ts';
 import {
   printable,
@@ -26,6 +28,11 @@ export interface ShownKind {
   readonly detailsOf?: (site: SiteDatabase) => NonNullable<SiteDatabase['details']>;
 }
 
+function findingLine(ticket: string, { member, message, next }: ReportedFinding): string {
+  const [place, text] = [member ?? ticket, message.replace(`${ticket}: `, '')];
+  return `${text.startsWith(`${place} `) ? '' : `${place}: `}${text}${next === null ? '' : `; run: ${next}`}\n`;
+}
+
 export async function showStatus(
   call: Call,
   terminal: Terminal,
@@ -36,7 +43,7 @@ export async function showStatus(
     return misusedBecause(call, terminal, 'name one ticket');
   const ring = await ringReadiness(call);
   if (!ring.ok) return tellErrors(terminal, [ring.error].flat());
-  const { tickets } = ring.value;
+  const { tickets, memberNames = {} } = ring.value;
   const found = tickets.find((one) => one.ticket === ticket);
   if (found === undefined)
     return tellErrors(terminal, [
@@ -58,19 +65,18 @@ export async function showStatus(
       one.ticket === ticket &&
       (Object.hasOwn(databaseTroubles, one.state) || one.state.startsWith('copy-')),
   );
-  const lines = findings.map(
-    ({ member, message, next }) =>
-      `${member ?? ticket}: ${message.replace(`${ticket}: `, '')}${next === null ? '' : `; run: ${next}`}\n`,
+  const named = (text: string): string => withNames(memberNames, text);
+  const { heads, rows } = databaseTable(
+    sites.map((one) => ({ ...one, site: named(one.site), details: detailsOf(one) })),
   );
-  const { heads, rows } = databaseTable(sites.map((one) => ({ ...one, details: detailsOf(one) })));
   if (call.format === 'json') printJson(terminal, { ticket, level, holder, sites, findings });
   else
     terminal.out(
       printable(
         [
-          level === 'protected' ? '' : `${ticket}: ${verdict?.text ?? summary}\n`,
+          level === 'protected' ? '' : `${ticket}: ${named(verdict?.text ?? summary)}\n`,
           tableOf(heads, rows),
-          lines.join(''),
+          findings.map((one) => named(findingLine(ticket, one))).join(''),
         ]
           .filter(Boolean)
           .join('\n'),

@@ -165,7 +165,7 @@ function memberLines(
             ? absent.includes(address)
               ? (['answers, but its vote does not count here', 'error'] as const)
               : ([heardAgoText(heardAgoMs), 'good'] as const)
-            : ([`DOES NOT ANSWER, ${heardAt(ring, address)}`, 'error'] as const);
+            : ([`DOES NOT ANSWER, ${heardAt(ring, address, heardAgoMs)}`, 'error'] as const);
       return entryText({ name, text: `${place}: ${state}`, weight }, 2, column, paint);
     }),
   ];
@@ -198,7 +198,10 @@ const heardAgoText = (heardAgoMs: number | null): string =>
 
 const heardLine = ({ address, role, lastReceived }: ShownRing['peers'][number]): string =>
   `  ${address}  ${role}  last heard ${lastReceived}`;
-function heardAt({ peers }: ShownRing, address: string): string {
+
+/** `agoMs` also counts reports, and not only the packets of the ring. */
+function heardAt({ peers }: ShownRing, address: string, agoMs: number | null): string {
+  if (agoMs !== null) return `last heard ${spanText(agoMs)} ago`;
   const last = peers.find((one) => one.address === address)?.lastReceived ?? '';
   return last === '' || last.startsWith('1970-01-01') ? 'never heard' : `last heard ${last}`;
 }

@@ -249,6 +249,13 @@ test('several members that refuse one are right, a single one may be wrong itsel
   expect(first({ 2: key, 3: key }, 4)[1]).not.toBe('192.0.2.11');
 });
 
+test('a member was last heard when its last report came, if it has sent no packet since', () => {
+  const members = { 3: { agoMs: 600_000, latest: { ...unreachable, agoMs: 40_000 } } };
+  expect(readiness(knowledgeOf({ members })).findings).toContainEqual(
+    expect.objectContaining({ state: 'member-silent', message: expect.stringContaining('40 s') }),
+  );
+});
+
 test('a member that leaves the packets of a holder unanswered does not count, though no question has failed yet', () => {
   // The renewals are 15 s apart.
   const quiet = (agoMs: number) => ({ agoMs, latest: { agoMs } });

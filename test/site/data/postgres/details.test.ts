@@ -9,13 +9,13 @@ test('the table shows the details of a keeper, and dashes for a site without the
   const facts = withDetails({ role: 'primary', version: '15.1', timeline: 3, archiver, slots: [] });
   const sites = [
     { site: 'a', ...facts },
-    { site: 'b', role: 'unknown' },
+    { site: 'b', role: 'unknown', receiveLagBytes: 0 },
   ];
   const { heads, rows } = databaseTable(sites);
   expect([heads, ...rows].map((cells) => cells.join('|'))).toEqual([
-    'Site|Role|Version|Timeline|Receive lag|Replay lag|Archiver|Slots|Pending restart',
-    'a|primary|15.1|3|-|-|failing, 2 waiting|none|-',
-    'b|unknown|-|-|-|-|-|-|-',
+    'Site|Role|Version|Timeline|Receive lag|Archiver|Slots|Pending restart',
+    'a|primary|15.1|3|-|failing, 2 waiting|none|-',
+    'b|unknown|-|-|0 bytes|-|-|-',
   ]);
 });
 
