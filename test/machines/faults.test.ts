@@ -106,10 +106,16 @@ const faults: readonly (readonly [string, Fault])[] = [
     },
   ],
   [
-    'a hung keeper, and a broken link',
+    'a broken link while the keeper hangs, and then its replacement',
     async (scene, holder, standby) => {
-      await holder.say('read pid _ </run/geobooth-drbd/r0@state; kill -STOP $pid');
-      await cutStandby('data')(scene, holder, standby);
+      const readState = 'read pid _ verdict _ </run/geobooth-drbd/r0@state';
+      await holder.say(`${readState}; kill -STOP $pid`);
+      await scene.lab.cut(standby, 'data');
+      await holder.say(
+        `for _ in {1..200}; do ${readState}; [ $verdict = starting ] && break; sleep 0.5; done; [ $verdict = starting ] && kill -STOP $pid`,
+      );
+      await workAlone(scene, holder);
+      await scene.lab.heal(standby, 'data');
     },
   ],
   [

@@ -1,4 +1,4 @@
-/** What only a machine can show: a reset by the watchdog, a real boot, and a pause. It ends with a split brain that needs an operator. */
+/** What only a machine can show: a reset by the watchdog, a real boot, a pause, and tools that hang. It ends with a split brain that needs an operator. */
 import { beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../support/requirements.ts';
 import {
@@ -6,6 +6,8 @@ import {
   expectSafe,
   expectStopped,
   protectService,
+  put,
+  serverAt,
   STEP_MS,
   type,
   until,
@@ -20,6 +22,25 @@ describeWith(['root', 'qemu'], 'whole machines', () => {
     site === 'paris' ? 'watchdog = /dev/watchdog\n' : '',
   );
   beforeAll(() => protectService(scene), STEP_MS);
+
+  test('the service keeps running while drbdsetup hangs', { timeout: STEP_MS }, async () => {
+    const { paris } = scene.lab;
+    const server = await serverAt(paris);
+    const path = (await paris.say('readlink -f "$(command -v drbdsetup)"')).trim();
+    await put(paris, 'hang', '#!/bin/sh\nexec sleep 600');
+    await paris.say(`chmod +x hang; mount --bind hang ${path}`);
+    // Only a monitor replaces a keeper, so the second replacement shows that a monitor has ended.
+    const keepers = new Set<string>();
+    await until(
+      'two new keepers',
+      async () =>
+        keepers.add(await paris.say('cut -d " " -f 1 /run/geobooth-drbd/r0@state')).size > 2,
+    );
+    expect((await scene.lab.cloud.run('geo status --check')).code).not.toBe(0);
+    await paris.say(`umount --lazy ${path}`);
+    await expectProtected(scene);
+    expect(await serverAt(paris)).toBe(server);
+  });
 
   test(
     'the watchdog resets a holder whose daemon and guard hang',
