@@ -96,6 +96,8 @@ export const KeeperReport = Type.Object({
   summary: KeeperSummary,
   /** Why the database could not commit now; it follows the name of the resource. */
   outage: Type.Optional(text),
+  /** The outage is a fault, which may have begun as early as this. */
+  faultEpochMs: Type.Optional(Type.Number()),
   obstacles: findings,
   warnings: findings,
   replicas: Type.Array(

@@ -23,6 +23,11 @@ export const UnderTicket = Type.Object({
       description: 'why it does not run although it should, in short; absent: nothing is known',
     }),
   ),
+  faultEpochMs: Type.Optional(
+    Type.Number({
+      description: 'its keeper has found a fault, which may have begun as early as this',
+    }),
+  ),
   sinceEpochMs: Type.Optional(Type.Number({ description: 'when it was started' })),
   failures: Type.Optional(
     Type.Object(

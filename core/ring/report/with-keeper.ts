@@ -60,7 +60,7 @@ function withClientWarnings(
 
 function overlaid(
   cluster: ClusterTicketReport,
-  { resource, outage, summary, obstacles, warnings }: KeeperReport,
+  { resource, outage, faultEpochMs, summary, obstacles, warnings }: KeeperReport,
   isActive: boolean,
 ): ClusterTicketReport {
   return {
@@ -68,7 +68,13 @@ function overlaid(
     keeper: summary,
     resources: cluster.resources.map((one) =>
       one.id === resource && isActive && outage !== undefined
-        ? { ...one, state: 'started', isUnpromoted: true, wrong: outage }
+        ? {
+            ...one,
+            state: 'started',
+            isUnpromoted: true,
+            wrong: outage,
+            ...(faultEpochMs === undefined ? {} : { faultEpochMs }),
+          }
         : one,
     ),
     // The cluster knows of a refusal only as a promotion score.

@@ -212,21 +212,29 @@ function endedOutage(before: WatchedService, startEpochMs: number, scene: Scene)
 
 /** `isObserved`: a current report shows the service down. Otherwise it has been down at most since it was last seen up. */
 function outageSince(before: WatchedService, scene: Scene, isObserved: boolean): Outage {
-  const { why, isPlanned = false, atEpochMs } = causeOf(before, scene);
-  const { upEpochMs, wasSilent } = before;
-  const isExact = isObserved && !wasSilent && upEpochMs !== null;
-  const fromEpochMs = isExact
-    ? scene.nowEpochMs
-    : atEpochMs === undefined
-      ? (upEpochMs ?? Math.max(before.record.seenEpochMs, before.record.startEpochMs))
-      : Math.max(atEpochMs, upEpochMs ?? 0);
+  const cause = causeOf(before, scene);
+  const { why, isPlanned = false, earliestEpochMs } = cause;
+  const isExact =
+    isObserved && !before.wasSilent && before.upEpochMs !== null && earliestEpochMs === undefined;
+  const fromEpochMs = isExact ? scene.nowEpochMs : earliestStart(before, cause);
   return { fromEpochMs, isExact, isPlanned, why: why.slice(0, 1000) };
+}
+
+function earliestStart(
+  { record, upEpochMs }: WatchedService,
+  { atEpochMs, earliestEpochMs }: Cause,
+): number {
+  if (atEpochMs !== undefined) return Math.max(atEpochMs, upEpochMs ?? 0);
+  const seenEpochMs = upEpochMs ?? Math.max(record.seenEpochMs, record.startEpochMs);
+  return Math.min(seenEpochMs, Math.max(earliestEpochMs ?? Infinity, record.past?.toEpochMs ?? 0));
 }
 
 interface Cause {
   readonly why: string;
   readonly isPlanned?: boolean;
   readonly atEpochMs?: number;
+  /** A keeper notices a fault only after some time, in which the service was still reported as up. */
+  readonly earliestEpochMs?: number;
 }
 
 function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene): Cause {
@@ -280,6 +288,12 @@ function faultIn(
       why: release.why.includes('this site')
         ? release.why.replace('this site', site)
         : `${site} gave up the ticket: ${release.why}`,
+    };
+  const kept = resources.find(({ faultEpochMs }) => faultEpochMs !== undefined);
+  if (kept?.faultEpochMs !== undefined)
+    return {
+      why: `at ${site}, ${kept.id} ${kept.wrong ?? 'failed'}`,
+      earliestEpochMs: kept.faultEpochMs,
     };
   const failed = resources.find(({ failures }) => (failures?.lastEpochMs ?? 0) >= sinceEpochMs);
   return failed?.failures === undefined

@@ -29,6 +29,8 @@ export interface Platter {
   /** What an attach finds. */
   stored: Disk;
   isPeerOutdated: boolean;
+  /** Its bitmap has an identifier. */
+  isAhead: boolean;
   /** It may have writes that no generation accounts for. */
   wasPrimary: boolean;
   isBroken: boolean;
@@ -78,6 +80,7 @@ export function createKernels(names: readonly string[], around: Surroundings) {
       writes,
       generation,
       isPeerOutdated: false,
+      isAhead: false,
       wasPrimary: false,
       isBroken: false,
     };
@@ -148,7 +151,9 @@ function settle(pair: Pair): void {
 }
 
 function beginGeneration(node: Node): void {
-  if (hasDisk(node)) node.exposed = node.platter.generation = extend(node.platter.generation);
+  if (!hasDisk(node)) return;
+  node.exposed = node.platter.generation = extend(node.platter.generation);
+  node.platter.isAhead = true;
 }
 
 function tick(pair: Pair): void {
@@ -296,7 +301,10 @@ function endResync(pair: Pair, target: Node): void {
   const { writes, generation } = source.platter;
   Object.assign(target.platter, { writes, generation, wasPrimary: target.isPrimary });
   [target.disk, source.platter.wasPrimary] = ['UpToDate', source.isPrimary];
-  for (const node of pair.nodes) node.exposed = generation;
+  for (const node of pair.nodes) {
+    node.exposed = generation;
+    if (!node.platter.isBroken) node.platter.isAhead = false;
+  }
   pair.note(target, 'has been resynchronised');
   settle(pair);
 }

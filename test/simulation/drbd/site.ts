@@ -18,7 +18,7 @@ import {
 } from '../../../site/data/drbd/decide/step.ts';
 import { resourceOf } from '../../../site/simulation/engine/embedded/site-document.ts';
 import type { Due } from '../../../site/simulation/engine/events.ts';
-import { bootMs } from '../../../site/simulation/engine/host-clock.ts';
+import { bootMs, wallMs } from '../../../site/simulation/engine/host-clock.ts';
 import type { ServiceModel } from '../../../site/simulation/engine/resources.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { skewed } from '../../../site/simulation/engine/streams.ts';
@@ -250,12 +250,14 @@ function round(world: DrbdWorld, site: Site, keeper: Keeper): void {
 
 const factsOf = (world: DrbdWorld, site: Site, ring: RingRecord | null): KeeperFacts => ({
   nowMs: bootMs(hostOf(world.ring, site.name), world.ring.time.nowMs()),
+  epochMs: wallMs(hostOf(world.ring, site.name), world.ring.time.nowMs()),
   ticket: world.ticket,
   id: resourceOf(world.ticket),
   resource: 'r0',
   version: '8.4.11',
   phase: site.phase === 'promoted' ? 'promoted' : site.phase === 'standby' ? 'standby' : 'promote',
   drbd: stateIn(eventsOf(site.node)),
+  isAhead: site.node.platter.isAhead,
   ring,
   isFenceAsked: site.handlers.length > 0,
   misconfiguration: null,

@@ -27,6 +27,14 @@ const rows = [
     'drbd-disk-fails-without-a-quorum',
   ],
   [
+    'drbd-trusts-old-mark',
+    'a mark that has outlasted a resync vouches for a failed disk',
+    'refusal.ts',
+    'isAhead && ',
+    '',
+    'drbd-both-disks-fail-after-a-resync',
+  ],
+  [
     'drbd-discards-after-force',
     'the record settles a split brain after a forced grant',
     'repair.ts',

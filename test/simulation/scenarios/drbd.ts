@@ -71,6 +71,18 @@ export const drbdScenarios: readonly Scenario[] = [
     ),
   },
   {
+    name: 'drbd-both-disks-fail-after-a-resync',
+    story:
+      "The ring still has the standby as behind when the holder's disk fails, and then the other one. The first disk recovers, and must not be promoted.",
+    plan: withLongLease(
+      trouble('broken link', 'A', 15_000, 15_000),
+      trouble('hung keeper', 'A', 29_900, 1000),
+      trouble('failed disk', 'A', 49_000, 10_000),
+      trouble('failed disk', 'B', 52_000, LASTING_MS),
+      powerCut('A', 54_000, 10_000),
+    ),
+  },
+  {
     name: 'drbd-grant-is-forced',
     story:
       'An operator forces the ticket to a site that is behind. Only an operator may then discard the writes of the other site.',

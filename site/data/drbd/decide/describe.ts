@@ -42,7 +42,9 @@ export function describe(
       setUp: `geo drbd protect ${ticket} ${resource}`,
       note: JSON.stringify(noteOf(memory, facts)),
     },
-    ...(outage === null ? {} : { outage }),
+    ...(outage === null
+      ? {}
+      : { outage, faultEpochMs: memory.waiting?.afterEpochMs ?? facts.epochMs }),
     obstacles: [
       ...(hindrance === null ? [] : [hindrance]),
       ...unchecked(facts),

@@ -18,6 +18,7 @@ export interface DiskHistory {
 export interface KeeperFacts extends DiskHistory {
   /** Since the boot. */
   readonly nowMs: number;
+  readonly epochMs: number;
   readonly ticket: string;
   /** The names of the resource in the cluster, and in DRBD. */
   readonly id: string;
@@ -27,6 +28,8 @@ export interface KeeperFacts extends DiskHistory {
   readonly phase: 'standby' | 'promote' | 'promoted';
   /** null: the resource is down. */
   readonly drbd: DrbdState | null;
+  /** The disk has recorded that it went on without the other one, and no resync since. It is read only for a disk that is not confirmed. */
+  readonly isAhead: boolean;
   /** null: the daemon does not answer. */
   readonly ring: RingRecord | null;
   /** A fence-peer handler has begun to wait before `drbd` was observed. */
@@ -59,14 +62,23 @@ export interface RepairMemory {
   readonly attachedMs: number;
 }
 
+export interface Waiting {
+  /** Since when the keeper has seen the writes wait, and DRBD's counter at that time. */
+  readonly sinceMs: number;
+  readonly counter: number | null;
+  /** They have not waited before this time. */
+  readonly afterEpochMs: number;
+}
+
 export interface KeeperMemory {
   /** The sites whose marks a quorum has confirmed under `token`, and that the keeper has not asked to clear since. */
   readonly marked: readonly string[];
   readonly token: number | null;
   /** When the resources begin to stop, as the daemon has last said; null: there is no such time. */
   readonly stopsAtMs: number | null;
-  /** Since when writes have waited, and DRBD's counter at that time. */
-  readonly waiting: { readonly sinceMs: number; readonly counter: number | null } | null;
+  readonly waiting: Waiting | null;
+  /** The time of the last round; null: there was none. */
+  readonly roundEpochMs: number | null;
   readonly repair: RepairMemory;
 }
 
@@ -76,6 +88,7 @@ export const newMemory = (stopsAtMs: number | null): KeeperMemory => ({
   token: null,
   stopsAtMs,
   waiting: null,
+  roundEpochMs: null,
   repair: {
     connectAtMs: null,
     attachAtMs: null,

@@ -91,9 +91,9 @@ export const isConfirmed = (drbd: DrbdState, history: DiskHistory): boolean =>
     drbd.isPrimary ||
     (drbd.link === 'connected' && (drbd.peerDisk ?? 'Diskless') !== 'Diskless'));
 
-/** The ring has recorded that the other disk has dropped out first. */
-const isLastCopy = ({ others, floor }: RingRecord): boolean =>
-  others.every(({ address, isBehind }) => isBehind || floor === floorWithout(address));
+/** The other disk has dropped out first. The ring's record is not enough, because it learns of the end of a resync only afterwards. */
+const isLastCopy = ({ others, floor }: RingRecord, { isAhead }: KeeperFacts): boolean =>
+  isAhead && others.every(({ address, isBehind }) => isBehind || floor === floorWithout(address));
 
 const NOT_COMPARED = 'it has not met the other disk since it was attached';
 
@@ -108,5 +108,5 @@ function doubtAbout(drbd: DrbdState, facts: KeeperFacts): string | null {
   if (isIntact || isConfirmed(drbd, facts)) return null;
   if (ring.floor === floorWithout(ring.self.address))
     return 'the service has run on after this disk had failed';
-  return isLastCopy(ring) ? null : NOT_COMPARED;
+  return isLastCopy(ring, facts) ? null : NOT_COMPARED;
 }

@@ -95,6 +95,10 @@ export function stateIn(text: string): DrbdState | null {
   };
 }
 
+/** For the output of `drbdadm get-gi`. DRBD sets the second identifier, that of the bitmap, when it writes alone, and a resync clears it. */
+export const isAheadIn = (identifiers: string): boolean =>
+  /^[\dA-F]{16}:(?!0{15})[\dA-F]{16}:/m.test(identifiers);
+
 /** The peer has every write before the service gets its answer. */
 export const isPeerCurrent = ({ link, peerDisk }: DrbdState): boolean =>
   link === 'connected' && peerDisk === 'UpToDate';

@@ -10,7 +10,7 @@
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import { describe } from './describe.ts';
-import type { DiskHistory, KeeperFacts, KeeperMemory } from './facts.ts';
+import type { DiskHistory, KeeperFacts, KeeperMemory, Waiting } from './facts.ts';
 import { isConfirmed, refusalOf } from './refusal.ts';
 import { stepRepair, type Repair } from './repair.ts';
 import { floorWithout, type RingRecord, type Site } from './ring-record.ts';
@@ -85,19 +85,29 @@ const holds = (facts: KeeperFacts): facts is Held =>
 export const afterStored = (memory: KeeperMemory, change: WantedCopy): KeeperMemory =>
   change.kind === 'behind' ? { ...memory, marked: [...memory.marked, change.site] } : memory;
 
-function observe(before: KeeperMemory, { ring, drbd, nowMs }: KeeperFacts): KeeperMemory {
+function waitingOf(
+  { waiting, roundEpochMs }: KeeperMemory,
+  { drbd, nowMs, epochMs }: KeeperFacts,
+): Waiting | null {
+  if (drbd?.isPrimary !== true || (drbd.suspension ?? drbd.pendingAt) === null) return null;
+  const counter = drbd.suspension === null ? drbd.pendingAt : null;
+  if (waiting?.counter === counter) return waiting;
+  // Writes hang for some seconds before DRBD gives up on its peer and suspends them.
+  const earlier = counter === null ? waiting?.afterEpochMs : undefined;
+  return { sinceMs: nowMs, counter, afterEpochMs: earlier ?? roundEpochMs ?? epochMs };
+}
+
+function observe(before: KeeperMemory, facts: KeeperFacts): KeeperMemory {
+  const { ring, nowMs } = facts;
   const token = ring?.token ?? null;
   const stopsInMs = ring?.stopsInMs ?? null;
-  const isWaiting = drbd?.isPrimary === true && (drbd.suspension ?? drbd.pendingAt) !== null;
-  const counter = drbd?.suspension === null ? drbd.pendingAt : null;
-  const waiting =
-    before.waiting?.counter === counter ? before.waiting : { sinceMs: nowMs, counter };
   return {
     ...before,
     token,
     marked: token === before.token ? before.marked : [],
     stopsAtMs: stopsInMs === null ? (token === null ? before.stopsAtMs : null) : nowMs + stopsInMs,
-    waiting: isWaiting ? waiting : null,
+    waiting: waitingOf(before, facts),
+    roundEpochMs: facts.epochMs,
   };
 }
 

@@ -10,12 +10,14 @@ import {
   type KeeperFacts,
   type KeeperMemory,
 } from '../decide/facts.ts';
+import { isConfirmed } from '../decide/refusal.ts';
 import type { Repair } from '../decide/repair.ts';
 import { faultText } from '../decide/settings.ts';
-import type { DrbdState } from '../decide/state.ts';
+import { isAheadIn, type DrbdState } from '../decide/state.ts';
 import { afterStored, PAUSE_MS, stepKeeper, VALID_MS, type KeeperStep } from '../decide/step.ts';
 import * as notes from '../host/notes.ts';
 import {
+  ask,
   configurationOf,
   helperFault,
   pollState,
@@ -90,6 +92,24 @@ function checkNewSettings(keeper: Keeper, drbd: DrbdState | null, nowMs: number)
   if (isAdjusted) notes.writeNote(keeper.resource, 'adjusted', null);
 }
 
+function diskFacts(
+  { resource, stateDir }: Keeper,
+  drbd: DrbdState | null,
+): DiskHistory & Pick<KeeperFacts, 'isAhead'> {
+  const history = {
+    isProven: notes.isProven(stateDir, resource),
+    isIntact: notes.readNote(resource, 'intact') !== null,
+    isConfirmed: notes.readNote(resource, 'confirmed') !== null,
+  };
+  const isNeeded = drbd?.disk === 'UpToDate' && !isConfirmed(drbd, history);
+  try {
+    return { ...history, isAhead: isNeeded && isAheadIn(ask('drbdadm', 'get-gi', resource)) };
+  } catch {
+    // `checkSettings` reports why drbdadm fails, and the rest of the round must work without it.
+    return { ...history, isAhead: false };
+  }
+}
+
 const differs = (sent: KeeperReport | null, report: KeeperReport): boolean =>
   sent === null || stableReportText(sent) !== stableReportText(report);
 
@@ -111,6 +131,7 @@ async function round(keeper: Keeper): Promise<number> {
   const facts: KeeperFacts = {
     ...keeper,
     nowMs,
+    epochMs: Date.now(),
     version: versionOfDrbd(),
     phase: phase === 'standby' || phase === 'promoted' ? phase : 'promote',
     drbd,
@@ -119,9 +140,7 @@ async function round(keeper: Keeper): Promise<number> {
     isReleased,
     misconfiguration: isReleased ? 'its release has not finished' : settings.fault,
     unreadable: settings.failure,
-    isProven: notes.isProven(keeper.stateDir, resource),
-    isIntact: notes.readNote(resource, 'intact') !== null,
-    isConfirmed: notes.readNote(resource, 'confirmed') !== null,
+    ...diskFacts(keeper, drbd),
     isReplacing: nowMs < Number(notes.readNote(resource, 'replace')),
     attachFailure: repairFailures.attach ?? null,
     failures: [keeper.failure, drbd?.link === 'alone' && repairFailures.connect].filter(
@@ -176,11 +195,11 @@ async function perform(keeper: Keeper, step: KeeperStep, facts: KeeperFacts): Pr
   onNews();
 }
 
-function noteHistory({ isConfirmed, isIntact }: DiskHistory, before: KeeperFacts): void {
+function noteHistory(history: DiskHistory, before: KeeperFacts): void {
   const { resource } = before;
-  if (isConfirmed !== before.isConfirmed)
-    notes.writeNote(resource, 'confirmed', isConfirmed ? '' : null);
-  if (isIntact !== before.isIntact) notes.writeNote(resource, 'intact', null);
+  if (history.isConfirmed !== before.isConfirmed)
+    notes.writeNote(resource, 'confirmed', history.isConfirmed ? '' : null);
+  if (history.isIntact !== before.isIntact) notes.writeNote(resource, 'intact', null);
 }
 
 async function runRepair(

@@ -83,6 +83,12 @@ test.each<[string, KnowledgePlan[], number, string, boolean]>([
   ]);
 });
 
+test('a fault that a keeper reports late counts from its start, and is not planned even while a command runs', () => {
+  const suspended = at(1, { isUnpromoted: true, wrong: 'hangs', faultEpochMs: START + 4000 });
+  const events = outagesIn([at(1), at(1), suspended, at(1)], 'geo apply');
+  expect(events.at(-1)?.fields).toMatchObject({ downMs: 26_000, isPlanned: false });
+});
+
 test.each<[string, KnowledgePlan[]]>([
   ['a holder that was only out of reach', [at(2), silent(at(2)), at(2)]],
   ['a restart of the daemon of the holder', [at(2), at(2, { state: 'unknown' }), at(2)]],

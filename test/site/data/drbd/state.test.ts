@@ -1,6 +1,6 @@
 /** How the output of drbdsetup is read. The lines are those of DRBD 8.4.11; DRBD 9 adds fields to them. */
 import { expect, test } from 'vitest';
-import { stateIn } from '../../../../site/data/drbd/decide/state.ts';
+import { isAheadIn, stateIn } from '../../../../site/data/drbd/decide/state.ts';
 
 const resource = (role = 'Primary', suspended = 'no') =>
   `resource name:r0 role:${role} suspended:${suspended} write-ordering:flush`;
@@ -98,4 +98,15 @@ test.each([
   const blank = peer('Inconsistent', 1).replace('out-of-sync:250', 'out-of-sync:1000');
   const lines = [device('UpToDate'), peer('UpToDate'), device('Inconsistent', 1), blank];
   expect(read(resource(role), connection('Connected'), ...lines)).toMatchObject(state);
+});
+
+test.each([
+  ['0000000000000000', false],
+  // The lowest bit only notes the role.
+  ['0000000000000001', false],
+  ['0001000000000004', true],
+  ['9C3A61F0B27D44E5', true],
+])('a disk with the bitmap identifier %s is ahead: %s', (bitmap, isAhead) => {
+  const line = `5D1E0B7A66C2F913:${bitmap}:0002000000000004:0001000000000004:1:1:0:0:0:1:0\n`;
+  expect(isAheadIn(line)).toBe(isAhead);
 });

@@ -22,6 +22,7 @@ const siteAt = (address: string): Site => ({ address, isBehind: false, hasNoKeep
 /** By default, A is a healthy primary. */
 const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
   nowMs: 1000,
+  epochMs: rest.nowMs ?? 1000,
   ticket: 't',
   id: 'drbd-t',
   resource: 'r0',
@@ -31,6 +32,7 @@ const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
   isProven: true,
   isIntact: false,
   isConfirmed: true,
+  isAhead: true,
   isReleased: false,
   isReplacing: false,
   isRepairing: false,
@@ -128,6 +130,12 @@ describe('suspended writes', () => {
   ])('an outage is reported only where it is one: %s', (_, first, second, isDown) => {
     expect(play(first, second).report.outage !== undefined).toBe(isDown);
   });
+
+  test('are an outage from the last round before they began to hang', () => {
+    const hanging = [6000, 11_000].map((nowMs) => ({ drbd: { pendingAt: 5 }, nowMs }));
+    const later = [12_000, 14_000].map((nowMs) => ({ ...suspended, nowMs }));
+    expect(play({ nowMs: 0 }, {}, ...hanging, ...later).report.faultEpochMs).toBe(1000);
+  });
 });
 
 test.each<[string, Situation, string | undefined]>([
@@ -192,6 +200,11 @@ test.each<[string, Situation, boolean]>([
   ['nothing says which disk has failed first', {}, true],
   ['it has stayed attached since it met the other disk', { isConfirmed: true }, false],
   ['the other site is behind', marked, false],
+  [
+    'the other site has caught up, but the ring has not stored that',
+    { ...marked, isAhead: false },
+    true,
+  ],
   ['the other site has served without its disk', { ring: { floor: floorWithout('B') } }, false],
 ])('judges a disk whose peer has none, if %s', (_, situation, declines) => {
   const drbd = { isPrimary: false, peerDisk: 'Diskless' } as const;
