@@ -264,6 +264,7 @@ function connect(pair: Pair, target: Node | null): void {
   for (const node of [a, b]) node.link = 'Connected';
   pair.note(a, 'is connected');
   compare(pair, target);
+  for (const node of [a, b]) if (node.isPrimary && !hasDisk(node)) goOnWithout(pair, node);
   if (frozen === undefined) return;
   const peer = pair.peerOf(frozen);
   if (peer.disk === 'UpToDate')
@@ -334,11 +335,16 @@ function loseDisk(pair: Pair, node: Node): void {
   const peer = pair.peerOf(node);
   [node.disk, node.syncedAtMs] = ['Diskless', null];
   pair.note(node, 'has lost its disk');
-  if (isLinked(pair) && peer.disk === 'UpToDate' && (node.isPrimary || peer.isPrimary)) {
-    beginGeneration(peer);
-    node.exposed = peer.exposed;
-  }
+  if (isLinked(pair) && (node.isPrimary || peer.isPrimary)) goOnWithout(pair, node);
   settle(pair);
+}
+
+/** The peer learns that the writes no longer reach the disk of `node`. */
+function goOnWithout(pair: Pair, node: Node): void {
+  const peer = pair.peerOf(node);
+  if (peer.disk !== 'UpToDate') return;
+  beginGeneration(peer);
+  node.exposed = peer.exposed;
 }
 
 /** False: the service gets an error. */
