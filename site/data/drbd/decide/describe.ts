@@ -42,9 +42,7 @@ export function describe(
       setUp: `geo drbd protect ${ticket} ${resource}`,
       note: JSON.stringify(noteOf(memory, facts)),
     },
-    ...(outage === null
-      ? {}
-      : { outage, faultEpochMs: memory.waiting?.afterEpochMs ?? facts.epochMs }),
+    ...(outage === null ? {} : { outage, faultEpochMs: outageStart(memory, facts) }),
     obstacles: [
       ...(hindrance === null ? [] : [hindrance]),
       ...unchecked(facts),
@@ -66,6 +64,9 @@ const noteOf = ({ repair }: KeeperMemory, { drbd, ring, isProven }: KeeperFacts)
   isRefused: isRefused(repair),
   isProven,
 });
+
+const outageStart = ({ waiting }: KeeperMemory, { epochMs }: KeeperFacts): number =>
+  waiting?.afterEpochMs ?? epochMs;
 
 function outageOf({ waiting }: KeeperMemory, { drbd, nowMs, ring }: KeeperFacts): string | null {
   if (drbd?.isPrimary !== true) return null;
