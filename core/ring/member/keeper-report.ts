@@ -98,6 +98,8 @@ export const KeeperReport = Type.Object({
   outage: Type.Optional(text),
   /** The outage is a fault, which may have begun as early as this. */
   faultEpochMs: Type.Optional(Type.Number()),
+  /** true: the keeper does not touch the disk of the service, so its silence is no sign of an outage. */
+  servesWithoutKeeper: Type.Optional(Type.Boolean()),
   obstacles: findings,
   warnings: findings,
   replicas: Type.Array(

@@ -40,7 +40,9 @@ const missing = ({ resources, obstacles }: SiteTicketReport): readonly Resource[
     (one) =>
       one.isSwitchedOff !== true &&
       (!isUp(one) ||
-        (one.state === 'promoted' && obstacles.some(({ code }) => code === 'keeper-silent'))),
+        (one.state === 'promoted' &&
+          one.servesWithoutKeeper !== true &&
+          obstacles.some(({ code }) => code === 'keeper-silent'))),
   );
 
 /** A move would start at another site what an operator has stopped, or is working on. */

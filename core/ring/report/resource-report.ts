@@ -59,6 +59,11 @@ export const UnderTicket = Type.Object({
   isUnmanaged: Type.Optional(
     Type.Boolean({ description: 'true: its cluster neither restarts nor stops it' }),
   ),
+  servesWithoutKeeper: Type.Optional(
+    Type.Boolean({
+      description: 'true: its keeper is silent, which is no reason to move the ticket',
+    }),
+  ),
   isUnpromoted: Type.Optional(
     Type.Boolean({
       description: 'true: none of its instances is promoted, although one should be',

@@ -27,7 +27,7 @@ export function withKeeper(
   slot: TicketSlot,
   { now }: Moment,
 ): ClusterTicketReport {
-  const { resources, obstacles } = cluster;
+  const { resources } = cluster;
   const id = slot.keeper?.report.resource;
   // After a restart of the daemon, only the floor shows that there is a keeper to wait for.
   if (id === undefined && (slot.state.floor?.value ?? NO_FLOOR) === NO_FLOOR) return cluster;
@@ -41,9 +41,24 @@ export function withKeeper(
   if (own?.isSwitchedOff === true) return withClientWarnings(cluster, report);
   if (report === undefined)
     return isActive && now - (member.servesSince ?? now) >= SILENT_MS
-      ? { ...cluster, obstacles: [...obstacles, silent] }
+      ? withSilence(cluster, slot)
       : cluster;
   return overlaid(cluster, report, isActive);
+}
+
+function withSilence(cluster: ClusterTicketReport, { keeper }: TicketSlot): ClusterTicketReport {
+  const { resources, obstacles } = cluster;
+  const { resource, servesWithoutKeeper = false } = keeper?.report ?? {};
+  if (!servesWithoutKeeper) return { ...cluster, obstacles: [...obstacles, silent] };
+  const message =
+    'the keeper does not report, so the state of the data is unknown; see the system log of this site';
+  return {
+    ...cluster,
+    resources: resources.map((one) =>
+      one.id === resource ? { ...one, servesWithoutKeeper } : one,
+    ),
+    obstacles: [...obstacles, { ...silent, message }],
+  };
 }
 
 /** The keeper of a resource that is switched off still leads the clients of its site to the service. */

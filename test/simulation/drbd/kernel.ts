@@ -268,7 +268,7 @@ function connect(pair: Pair, target: Node | null): void {
   if (frozen === undefined) return;
   const peer = pair.peerOf(frozen);
   if (peer.disk === 'UpToDate')
-    [peer.platter.writes, frozen.isSuspended] = [frozen.platter.writes, false];
+    [peer.platter.writes, frozen.isSuspended] = [frozen.pending ?? peer.platter.writes, false];
   resume(pair, frozen);
 }
 

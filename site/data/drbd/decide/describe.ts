@@ -43,6 +43,7 @@ export function describe(
       note: JSON.stringify(noteOf(memory, facts)),
     },
     ...(outage === null ? {} : { outage, faultEpochMs: outageStart(memory, facts) }),
+    servesWithoutKeeper: true,
     obstacles: [
       ...(hindrance === null ? [] : [hindrance]),
       ...unchecked(facts),

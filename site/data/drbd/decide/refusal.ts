@@ -101,8 +101,7 @@ const NOT_COMPARED = 'it has not met the other disk since it was attached';
 function doubtAbout(drbd: DrbdState, facts: KeeperFacts): string | null {
   const { ring, isIntact } = facts;
   if (drbd.disk === 'Outdated') return 'DRBD has marked it as outdated';
-  if (drbd.disk === 'Consistent' && !isIntact) return NOT_COMPARED;
-  if (ring === null) return null;
+  if (ring === null) return drbd.disk === 'Consistent' && !isIntact ? NOT_COMPARED : null;
   if (ring.floor === null && ring.takesFloor && drbd.peerDisk === null)
     return 'the ring has never seen it together with the other disk';
   if (isIntact || isConfirmed(drbd, facts)) return null;

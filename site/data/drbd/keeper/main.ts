@@ -101,7 +101,8 @@ function diskFacts(
     isIntact: notes.readNote(resource, 'intact') !== null,
     isConfirmed: notes.readNote(resource, 'confirmed') !== null,
   };
-  const isNeeded = drbd?.disk === 'UpToDate' && !isConfirmed(drbd, history);
+  const isNeeded =
+    (drbd?.disk === 'UpToDate' || drbd?.disk === 'Consistent') && !isConfirmed(drbd, history);
   try {
     return { ...history, isAhead: isNeeded && isAheadIn(ask('drbdadm', 'get-gi', resource)) };
   } catch {

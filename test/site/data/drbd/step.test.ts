@@ -161,10 +161,15 @@ test.each<[string, Situation, string | undefined]>([
 
 test.each<[string, Situation, string]>([
   ['an up-to-date disk', {}, 'promote'],
-  ['a disk that was attached without its peer', { drbd: { disk: 'Consistent' } }, 'declines'],
+  [
+    'a disk that was attached without its peer',
+    { drbd: { disk: 'Consistent' }, isAhead: false },
+    'declines',
+  ],
+  ['one that had been working alone', { drbd: { disk: 'Consistent' } }, 'force'],
   [
     'one that the keeper has detached itself',
-    { drbd: { disk: 'Consistent' }, isIntact: true },
+    { drbd: { disk: 'Consistent' }, isIntact: true, isAhead: false },
     'force',
   ],
   [
