@@ -54,19 +54,20 @@ export function stepRepair(
 }
 
 function stepAttach(memory: RepairMemory, drbd: DrbdState, facts: KeeperFacts): RepairStep {
-  const { nowMs, attachFailure } = facts;
+  const { nowMs, attachFailure, ring } = facts;
   if (drbd.disk !== 'Diskless') return { memory: { ...memory, attachAtMs: null }, repair: null };
   const attaches = nowMs - memory.attachedMs > 2 * ATTACH_PAUSE_MS ? 0 : memory.attaches;
   const attachAtMs =
     memory.attachAtMs ?? nowMs + Math.min(FIRST_PAUSE_MS * 2 ** attaches, ATTACH_PAUSE_MS);
   // While it is connected, DRBD drops a disk that is in a split brain without an error. Only a new connection can settle that.
-  const isDropped =
-    attaches > 0 && attachFailure === null && drbd.link === 'connected' && !drbd.isPrimary;
+  const mayBeDropped = attaches > 0 && drbd.link === 'connected' && !drbd.isPrimary;
+  // A disconnect pauses the writes of another holder, so in that case it waits until the disk works again.
+  const disconnects = mayBeDropped && (attachFailure === null || ring?.otherHolder === null);
   return nowMs < attachAtMs
     ? { memory: { ...memory, attachAtMs }, repair: null }
     : {
         memory: { ...memory, attachAtMs: null, attaches: attaches + 1, attachedMs: nowMs },
-        repair: isDropped ? 'disconnect-and-attach' : 'attach',
+        repair: disconnects ? 'disconnect-and-attach' : 'attach',
       };
 }
 
