@@ -29,7 +29,7 @@ describeWith(['root', 'qemu'], 'whole machines', () => {
     const path = (await paris.say('readlink -f "$(command -v drbdsetup)"')).trim();
     await put(paris, 'hang', '#!/bin/sh\nexec sleep 600');
     await paris.say(`chmod +x hang; mount --bind hang ${path}`);
-    // Only a monitor replaces a keeper, so the second replacement shows that a monitor has ended.
+    // Two replacements take longer than the timeout of a monitor, or the wait before a failover.
     const keepers = new Set<string>();
     await until(
       'two new keepers',

@@ -33,6 +33,8 @@ export interface DrbdWorld {
   readonly ask: AskDaemon;
 }
 
+const WATCH_MS = 5000;
+
 interface Keeper {
   memory: KeeperMemory;
   unsent: KeeperReport | undefined;
@@ -52,6 +54,8 @@ export interface Site {
   /** null: the agent is stopped. Each promotion has a number. */
   phase: string | null;
   keeper: Keeper | null;
+  /** When the agent's `watch_keeper` looks next. */
+  watchAtMs: number;
   handlers: ((isFenced: boolean) => void)[];
   notes: { stopsAtMs: number | null; isIntact: boolean; isConfirmed: boolean };
   isProven: boolean;
@@ -72,6 +76,7 @@ export const createSite = (node: Node): Site => ({
   node,
   phase: null,
   keeper: null,
+  watchAtMs: 0,
   handlers: [],
   notes: { stopsAtMs: null, isIntact: false, isConfirmed: false },
   isProven: false,
@@ -126,7 +131,9 @@ export function modelOf(world: DrbdWorld, site: Site): ServiceModel {
 /** What the agent, the handlers and the service do between two ticks. */
 export function runSite(world: DrbdWorld, site: Site): void {
   const { node, stop, action } = site;
-  if (site.handlers.length > 0 || action !== null) ensureKeeper(world, site);
+  const isWatched = world.ring.time.nowMs() >= site.watchAtMs;
+  if (isWatched) site.watchAtMs = world.ring.time.nowMs() + WATCH_MS;
+  if (site.handlers.length > 0 || action !== null || isWatched) ensureKeeper(world, site);
   if (site.isServing && stop?.isDue !== true) site.isServing = world.kernels.write(node);
   if (stop !== null) return finishStop(world, site);
   if (action?.kind === 'start') start(world, site, action.end);
