@@ -144,12 +144,10 @@ const isForced = (
   (forcedLease !== undefined && forcedLease === state.lease?.since);
 
 const isWaived = (
-  { waivedLease, state: { sole, floor, lease } }: TicketSlot,
+  { waivedTerm, state: { sole, floor, lease, term } }: TicketSlot,
   self: MemberId,
 ): boolean =>
-  sole !== undefined ||
-  floor?.waivedFor === self ||
-  (waivedLease !== undefined && waivedLease === lease?.since);
+  sole !== undefined || floor?.waivedFor === self || (lease !== null && waivedTerm === term);
 
 function keepReport(
   { member, clock, changes }: DeskWorld,
@@ -159,7 +157,7 @@ function keepReport(
   const at = clock.now();
   const before = recentKeeperReport(slot, at);
   slot.keeper = { report, at };
-  if (report.summary.database.role === 'primary') delete slot.waivedLease;
+  if (report.summary.database.role === 'primary') delete slot.waivedTerm;
   slot.replicas.clear();
   for (const { site, state, lagBytes } of report.replicas) {
     const id = siteAt(member, site);

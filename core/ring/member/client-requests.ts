@@ -200,32 +200,33 @@ function noteAsking({ member, moment }: ClientCall, from: MemberId): void {
   peer.lastAskedEpochMs = moment.epochMs;
 }
 
+/** Why the keeper declines to run the service, which is its first obstacle. */
+const objectionOf = ({ keeper }: TicketSlot): string | undefined =>
+  keeper?.report.summary.declines === true ? keeper.report.obstacles[0]?.code : undefined;
+
 /** A site whose host differs, or whose copy is unconfirmed, can be elected, and then declines to run the service. A forced grant overrules that. */
-function overrulesKeeper(slot: TicketSlot | undefined, request: GrantOrRevoke): boolean {
+function overrulesKeeper(slot: TicketSlot, request: GrantOrRevoke): boolean {
   const { isImmediate, isWithoutQuorum = false } = request.options;
-  if (slot === undefined || request.command !== 'grant' || !isImmediate || isWithoutQuorum)
-    return false;
-  const { summary, obstacles = [] } = slot.keeper?.report ?? {};
-  const { lease } = slot.state;
-  // The reason for declining is the first obstacle.
-  const [{ code } = { code: '' }] = summary?.declines === true ? obstacles : [];
+  if (request.command !== 'grant' || !isImmediate || isWithoutQuorum) return false;
+  const [{ lease, term }, code] = [slot.state, objectionOf(slot)];
   if (lease === null) return false;
   if (code === 'database-differs') slot.forcedLease = lease.since;
-  else if (code === 'copy-unconfirmed') slot.waivedLease = lease.since;
+  else if (code === 'copy-unconfirmed') slot.waivedTerm = term;
   else return false;
   return true;
 }
 
 function decideTicket(call: ClientCall, request: GrantOrRevoke): readonly MemberEffect[] {
   const { member, moment } = call;
-  if (!member.tickets.has(request.ticket)) return [finalAnswer(call, unknownTicketAnswer)];
-  if (overrulesKeeper(member.tickets.get(request.ticket), request))
-    return [finalAnswer(call, headerAnswer('success'))];
+  const slot = member.tickets.get(request.ticket);
+  if (slot === undefined) return [finalAnswer(call, unknownTicketAnswer)];
+  if (overrulesKeeper(slot, request)) return [finalAnswer(call, headerAnswer('success'))];
   const id = openRequest(call, request.ticket);
   if (id === null) return [finalAnswer(call, headerAnswer('failed'))];
   // A move checks the capacity beforehand, and must be able to return the ticket.
   const isExempt = request.options.isImmediate || request.options.isHandedOver === true;
-  return stepTicket(
+  const { term } = slot.state;
+  const effects = stepTicket(
     member,
     moment,
     request.ticket,
@@ -242,6 +243,11 @@ function decideTicket(call: ClientCall, request: GrantOrRevoke): readonly Member
         }
       : { kind: 'revoke', request: id, successor: request.options.successor },
   );
+  const { grantRequest, floor } = slot.state;
+  // The election of a forced grant waives the floor, but a ticket that has never been served has none.
+  const isFirstForced = grantRequest?.id === id && grantRequest.isForced && floor === undefined;
+  if (isFirstForced && objectionOf(slot) === 'copy-unconfirmed') slot.waivedTerm = term + 1;
+  return effects;
 }
 
 function serveAttribute(call: ClientCall, request: AttributeRequest): readonly MemberEffect[] {

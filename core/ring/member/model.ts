@@ -91,8 +91,8 @@ export interface TicketSlot {
   earlierKeeper?: { readonly address: string; readonly at: Instant };
   /** The lease, by its `since`, for which an operator has overruled the keeper's objection to this host. */
   forcedLease?: number;
-  /** The lease for which an operator has accepted a copy that may lack writes. It counts until the keeper reports a primary. */
-  waivedLease?: number;
+  /** The term for which an operator has accepted a copy that may lack writes. It counts until the keeper reports a primary. */
+  waivedTerm?: number;
 }
 
 /** A grant or revoke without outcome yet. It stays when the client closes its connection (R17). */
