@@ -1,0 +1,64 @@
+<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="5" num_updates="15" admin_epoch="0" cib-last-written="Sat Jan  2 01:45:22 2027" have-quorum="1" dc-uuid="1">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="cib-bootstrap-options">
+        <nvpair id="cib-bootstrap-options-have-watchdog" name="have-watchdog" value="false"/>
+        <nvpair id="cib-bootstrap-options-cluster-infrastructure" name="cluster-infrastructure" value="geobooth"/>
+        <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="false"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="1" uname="@host@"/>
+    </nodes>
+    <resources>
+      <primitive id="web" class="ocf" type="dummy" provider="geobooth">
+        <instance_attributes id="web-instance_attributes">
+          <nvpair id="web-instance_attributes-state" name="state" value="@folder@/1/web"/>
+        </instance_attributes>
+        <operations>
+          <op name="monitor" interval="10s" timeout="20s" id="web-monitor-interval-10s"/>
+          <op name="start" interval="0s" timeout="20s" id="web-start-interval-0s"/>
+          <op name="stop" interval="0s" timeout="20s" id="web-stop-interval-0s"/>
+        </operations>
+      </primitive>
+      <primitive id="slow" class="ocf" type="dummy" provider="geobooth">
+        <instance_attributes id="slow-instance_attributes">
+          <nvpair id="slow-instance_attributes-op_sleep" name="op_sleep" value="3"/>
+          <nvpair id="slow-instance_attributes-state" name="state" value="@folder@/1/slow"/>
+        </instance_attributes>
+        <operations>
+          <op name="monitor" interval="10s" timeout="20s" id="slow-monitor-interval-10s"/>
+          <op name="start" interval="0s" timeout="20s" id="slow-start-interval-0s"/>
+          <op name="stop" interval="0s" timeout="20s" id="slow-stop-interval-0s"/>
+        </operations>
+      </primitive>
+    </resources>
+    <constraints>
+      <rsc_ticket ticket="ticket-a" rsc="web" id="ticket-ticket-a-web"/>
+      <rsc_ticket ticket="ticket-c" rsc="slow" id="ticket-ticket-c-slow"/>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="1" uname="@host@" in_ccm="true" crmd="online" join="member" expected="member" crm-debug-origin="geobooth">
+      <lrm id="1">
+        <lrm_resources>
+          <lrm_resource id="slow" type="dummy" class="ocf" provider="geobooth">
+            <lrm_rsc_op id="slow_last_0" operation_key="slow_start_0" operation="start" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="4:3:0:a3e8f58b8c1c8976" transition-magic="0:0;4:3:0:a3e8f58b8c1c8976" exit-reason="" on_node="@host@" call-id="4" rc-code="0" op-status="0" interval="0" last-rc-change="1798854330" exec-time="3011" queue-time="0" op-digest="3b49566274dc4c56cc9eac668298a0a1"/>
+            <lrm_rsc_op id="slow_monitor_10000" operation_key="slow_monitor_10000" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="5:3:0:a3e8f58b8c1c8976" transition-magic="0:0;5:3:0:a3e8f58b8c1c8976" exit-reason="" on_node="@host@" call-id="5" rc-code="0" op-status="0" interval="10000" last-rc-change="1798854330" exec-time="10" queue-time="0" op-digest="efac1f54b8f5e0ef95e51213b8c5652e"/>
+          </lrm_resource>
+          <lrm_resource id="web" type="dummy" class="ocf" provider="geobooth">
+            <lrm_rsc_op id="web_last_failure_0" operation_key="web_monitor_0" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="1:1:7:a3e8f58b8c1c8976" transition-magic="0:0;1:1:7:a3e8f58b8c1c8976" exit-reason="" on_node="@host@" call-id="1" rc-code="0" op-status="0" interval="0" last-rc-change="1798854327" exec-time="20" queue-time="0" op-digest="73ab7b05a177e9b5f573cacefca6c1e3"/>
+            <lrm_rsc_op id="web_last_0" operation_key="web_monitor_0" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="1:1:7:a3e8f58b8c1c8976" transition-magic="0:0;1:1:7:a3e8f58b8c1c8976" exit-reason="" on_node="@host@" call-id="1" rc-code="0" op-status="0" interval="0" last-rc-change="1798854327" exec-time="20" queue-time="0" op-digest="73ab7b05a177e9b5f573cacefca6c1e3"/>
+            <lrm_rsc_op id="web_monitor_10000" operation_key="web_monitor_10000" operation="monitor" crm-debug-origin="geobooth" crm_feature_set="3.16.1" transition-key="3:2:0:a3e8f58b8c1c8976" transition-magic="0:0;3:2:0:a3e8f58b8c1c8976" exit-reason="" on_node="@host@" call-id="3" rc-code="0" op-status="0" interval="10000" last-rc-change="1798854327" exec-time="8" queue-time="0" op-digest="687f9d11335f3324e1fa86fa1dd6b787"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <tickets>
+      <ticket_state id="ticket-a" granted="true" owner="424701466" expires="1798854378" term="2" booth-cfg-name="ring" last-granted="1798854323" colour="red"/>
+      <ticket_state id="ticket-b" granted="false" owner="5848992" expires="1798854324" term="1" booth-cfg-name="ring"/>
+      <ticket_state id="ticket-c" granted="true" owner="424701466" expires="1798854378" term="1" booth-cfg-name="ring" last-granted="1798854324"/>
+      <ticket_state id="ticket-d" granted="false" owner="0" expires="1798854380" term="0" booth-cfg-name="ring"/>
+    </tickets>
+  </status>
+</cib>
