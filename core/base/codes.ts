@@ -61,7 +61,7 @@ export const codes = {
     'config-mode-unknown': 'The mode is unknown. Every mode but manual means automatic.',
     'config-retry-rule': 'timeout * (retries + 1) must be less than renewal-freq. Differs from booth: the product may exceed 32 bits.',
     'config-renewal-not-before-expiry': 'The lease expires before it is renewed.',
-    'config-short-lease-ignored': 'short-lease does not fit the other options of the ticket, so every renewal uses expire.',
+    'config-short-lease-ignored': 'short-lease or short-renewal does not fit the other options of the ticket, so expire or renewal-freq is used instead.',
     'config-defaults-ignored': 'The key has no effect in __defaults__: tickets do not inherit it.',
     'config-defaults-late': '__defaults__ applies only to the tickets below it.',
     'config-lease-unit': 'expire is too long: at most 4294 s are possible while any duration in the file is not a whole number of seconds, because the ring then counts in milliseconds. Differs from booth: booth sends a shorter lease without an error.',

@@ -11,6 +11,7 @@ import {
   onClientRequest,
   type StoredAttribute,
 } from '../ring/member/client-requests.ts';
+import { beginWrite, endWrite, forgetWrites } from '../ring/member/journal-writes.ts';
 import { noteFlush } from '../ring/member/flush-times.ts';
 import {
   createMember,
@@ -211,13 +212,16 @@ function perform(loop: Loop, effects: readonly MemberEffect[]): void {
 }
 
 function persist(loop: Loop, effect: Extract<MemberEffect, { kind: 'persist' }>): void {
-  const gate: Gate = { isSettled: false, isFailed: false };
-  addGate(loop.queue, effect.ticket, gate);
-  const entry = ticketEntry(effect.ticket, effect.record);
   const { journal, clock } = loop.options.ports;
   const since = clock.now();
-  journal.append([entry], (failure) => {
+  const write = beginWrite(loop.member, effect, since);
+  if (write === null) return;
+  const gate: Gate = { isSettled: false, isFailed: false };
+  if (write.isAwaited) addGate(loop.queue, effect.ticket, gate);
+  journal.append([ticketEntry(effect.ticket, write.record)], (failure) => {
     noteFlush(loop.member, msBetween(since, clock.now()));
+    if (failure === null) endWrite(loop.member, effect.ticket, write);
+    if (failure === null && !write.isAwaited) return;
     gate.isSettled = true;
     gate.isFailed = failure !== null;
     if (failure !== null) loseJournal(loop, failure.message);
@@ -345,6 +349,7 @@ const isNewest = (loop: Loop, { ticket, sequence }: { ticket: string; sequence: 
 /** R3: without a journal the member neither votes, acknowledges nor renews; logs that once, and retries. */
 function loseJournal(loop: Loop, reason: string): void {
   const { member } = loop;
+  forgetWrites(member);
   if (member.journalFailure === null) {
     member.journalFailure = reason.slice(0, 500);
     tell(loop, 'error', 'journal-lost', `NOT VOTING: ${reason}`);

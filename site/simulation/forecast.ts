@@ -75,7 +75,7 @@ async function openScene(request: ForecastRequest, seed: number, phase: number):
   const from = stage.memberOf(holder);
   stage.ask(holder, { command: 'grant', from, ticket: ticket.name, options });
   await stage.run(3 * ticket.expireMs, () => running.has(holder));
-  await stage.run(ticket.renewalMs * (2 + phase));
+  await stage.run((ticket.shortRenewalMs ?? ticket.renewalMs) * (2 + phase));
   return { stage, holder, running };
 }
 
@@ -139,6 +139,7 @@ export function quickTicket(ticket: TicketConfig, stopMs: number): TicketConfig 
     ...ticket,
     expireMs,
     shortLeaseMs: undefined,
+    shortRenewalMs: undefined,
     timeoutMs: Math.min(ticket.timeoutMs, quick.timeoutMs),
     retries: Math.min(ticket.retries, quick.retries),
     renewalMs: Math.floor(expireMs / 2),

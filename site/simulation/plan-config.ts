@@ -61,6 +61,9 @@ const ticketLines = (ticket: TicketPlan): string[] => [
   ...(ticket.shortLeaseMs === undefined
     ? []
     : [`${writtenKey('short-lease')} = ${span(ticket.shortLeaseMs)}`]),
+  ...(ticket.shortRenewalMs === undefined
+    ? []
+    : [`${writtenKey('short-renewal')} = ${span(ticket.shortRenewalMs)}`]),
   `timeout = ${span(ticket.timeoutMs)}`,
   `retries = ${String(ticket.retries)}`,
   `renewal-freq = ${span(ticket.renewalMs)}`,

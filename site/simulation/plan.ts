@@ -111,6 +111,7 @@ export const longestStopMsOf = ({ hosts, items }: Pick<Plan, 'hosts' | 'items'>)
 export interface TicketValues {
   readonly expireMs: number;
   readonly shortLeaseMs?: number | undefined;
+  readonly shortRenewalMs?: number | undefined;
   readonly timeoutMs: number;
   readonly retries: number;
   readonly renewalMs: number;

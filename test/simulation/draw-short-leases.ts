@@ -23,10 +23,18 @@ export function drawShortLeasePlan(seed: number): Plan {
   const plan =
     seed % 4 === 0 ? drawDatabasePlan(random.nextU32()) : drawPlan(random.nextU32(), shape);
   const factor = plan.isRoutine === true && plan.hasDatabase === true ? 2 : pick(random, [2, 3, 5]);
+  const isFrequent = chance(stream(seed, 'short renewals'), 0.4);
+  const renewalOf = ({ renewalMs }: TicketValues) =>
+    isFrequent ? { shortRenewalMs: Math.ceil(renewalMs / 2) } : {};
   const shortened = <T extends TicketValues>(values: T): T =>
     values.expireMs > 300_000
       ? { ...values, shortLeaseMs: undefined }
-      : { ...values, shortLeaseMs: values.expireMs, expireMs: factor * values.expireMs };
+      : {
+          ...values,
+          ...renewalOf(values),
+          shortLeaseMs: values.expireMs,
+          expireMs: factor * values.expireMs,
+        };
   const tickets = plan.tickets.map(shortened);
   const changed = (item: PlanItem): PlanItem => {
     if ('values' in item && item.values !== null)

@@ -105,6 +105,7 @@ const ticketFields = {
   'start-at': text('the site that gets the ticket if it was never granted'),
   expire: option('expire'),
   'short-lease': text('replaces expire while a failover is possible'),
+  'short-renewal': text('replaces renewal-freq if the ticket has a short-lease'),
   'renewal-freq': option('renewal-freq'),
   timeout: option('timeout'),
   retries: option('retries'),

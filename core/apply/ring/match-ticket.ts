@@ -3,6 +3,7 @@ import { type Result, problem, type Problem, err, ok } from '../../base/problem.
 import { secondsText } from '../../base/span.ts';
 import type { TicketConfig } from '../../ring/config/model.ts';
 import {
+  isTunedTo,
   tunedOptions,
   timeOptions,
   fastestOptions,
@@ -69,8 +70,7 @@ export function matchTicket(
     );
   // Measurements vary, so existing options are kept if they meet the failover time.
   const isTuned = (config: TicketConfig): boolean =>
-    tunedOptions(config, { ...factsFor(config), roundTripMs: 0, flushMs: 0 }, failoverMs) ===
-    config;
+    isTunedTo(config, { ...factsFor(config), roundTripMs: 0, flushMs: 0 }, failoverMs);
   const tuned = present
     .map((stanza) => withTimes(stanza.options))
     .find((one) => one.ok && isTuned(one.value.config));

@@ -28,7 +28,14 @@ export type TicketOptions = readonly (readonly [key: string, value: string])[];
 export const ticketKeys: readonly TicketKey[] = keywordNames.filter(isTicketKey);
 
 /** What a failover time decides. */
-export const timeKeys = ['expire', 'short-lease', 'renewal-freq', 'timeout', 'retries'] as const;
+export const timeKeys = [
+  'expire',
+  'short-lease',
+  'short-renewal',
+  'renewal-freq',
+  'timeout',
+  'retries',
+] as const;
 
 export interface Stanza {
   readonly name: string;

@@ -13,7 +13,7 @@ import { PORT_BY_DEFAULT } from '../../ring/config/keywords-and-defaults.ts';
 import { witnessAddress } from '../../ring/config/witness-address.ts';
 import type { TuningFacts } from '../../ring/readiness/tuning.ts';
 import type { HeardReport } from '../../ring/report/heard-reports.ts';
-import { leaseLimitOf } from '../config/measure-ring.ts';
+import { allRenewFromMemory, leaseLimitOf } from '../config/measure-ring.ts';
 import { setUpRing } from '../config/setup-ring.ts';
 import type { OperationContext } from '../context.ts';
 import { witnessSettingsOf } from './load-file.ts';
@@ -139,5 +139,6 @@ export function tuningFacts(
     rivals,
     hasWitness,
     limit: leaseLimitOf([...heard, ...(hasWitness ? [witness] : [])], config),
+    renewsFromMemory: allRenewFromMemory(heard),
   });
 }

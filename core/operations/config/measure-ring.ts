@@ -38,6 +38,7 @@ export async function measureRing(
     rivals: Math.max(0, members.filter(({ role }) => role === 'site').length - 2),
     hasWitness: members.some(isWitness),
     limit: leaseLimitOf(reports.members, ticket),
+    renewsFromMemory: allRenewFromMemory(reports.members),
   });
 }
 
@@ -89,6 +90,9 @@ async function roundTripTo(member: RingMember, { key }: OwnRing): Promise<Result
   }
   return ok(samplesMs.toSorted((a, b) => a - b)[Math.floor(PROBES / 2)] ?? 0);
 }
+
+export const allRenewFromMemory = (members: readonly Heard[]): boolean =>
+  members.every(({ report }) => report?.renewsFromMemory === true);
 
 export function leaseLimitOf(
   members: readonly Heard[],

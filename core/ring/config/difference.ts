@@ -22,6 +22,7 @@ export interface ChangedTicket {
 const ticketKeys = {
   expireMs: 'expire',
   shortLeaseMs: 'short-lease',
+  shortRenewalMs: 'short-renewal',
   timeoutMs: 'timeout',
   retries: 'retries',
   renewalMs: 'renewal-freq',

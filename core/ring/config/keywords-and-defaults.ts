@@ -149,6 +149,13 @@ const table = {
     inDefaults: 'ignored',
     help: 'replaces expire while a failover is possible; its line begins with #geobooth:',
   },
+  'short-renewal': {
+    scope: 'ticket',
+    value: { kind: 'span', minMs: 1, defaultMs: null },
+    repeated: 'replaces',
+    inDefaults: 'ignored',
+    help: 'replaces renewal-freq if the ticket has a short-lease; its line begins with #geobooth:',
+  },
   'renewal-freq': {
     scope: 'ticket',
     value: { kind: 'span', minMs: 1, defaultMs: null },

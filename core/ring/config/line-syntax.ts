@@ -19,11 +19,11 @@ export interface WordLimits {
 
 const BLANKS = ' \t\n\v\f\r';
 
-/** booth and pcs refuse keys that they do not know, so this one is written as a comment. */
-const OWN_KEY = 'short-lease';
-const HIDDEN_LINE = /^\s*#\s*geobooth:\s*(?=short-lease\b)/;
+/** booth and pcs refuse keys that they do not know, so these are written as comments. */
+export const isOwnKey = (key: string): boolean => key === 'short-lease' || key === 'short-renewal';
+const HIDDEN_LINE = /^\s*#\s*geobooth:\s*(?=short-(?:lease|renewal)\b)/;
 
-export const writtenKey = (key: string): string => (key === OWN_KEY ? `#geobooth: ${key}` : key);
+export const writtenKey = (key: string): string => (isOwnKey(key) ? `#geobooth: ${key}` : key);
 
 interface Word {
   readonly text: string;
@@ -45,7 +45,7 @@ export function readStatement(line: Line, limits: WordLimits, report: Report): S
     report.error('config-no-key', message, place(start));
     return null;
   }
-  if (key === OWN_KEY && hiddenAt === undefined) {
+  if (isOwnKey(key) && hiddenAt === undefined) {
     const message = `booth refuses the key ${key}: begin the line with "${writtenKey(key)}"`;
     report.error('config-unknown-key', message, place(start));
   }

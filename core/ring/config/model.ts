@@ -44,6 +44,8 @@ export interface TicketConfig {
   readonly expireMs: number;
   /** `short-lease`: takes the place of `expire` while a failover is possible (R24). */
   readonly shortLeaseMs?: number | undefined;
+  /** `short-renewal`: takes the place of `renewal-freq`, which booth requires to be longer than all retries. */
+  readonly shortRenewalMs?: number | undefined;
   /** How long to wait for answers, and how long an election lasts while a member is missing. */
   readonly timeoutMs: number;
   readonly retries: number;

@@ -12,7 +12,7 @@ import {
   PORT_BY_DEFAULT,
   type KeywordName,
 } from './keywords-and-defaults.ts';
-import { writtenKey } from './line-syntax.ts';
+import { isOwnKey, writtenKey } from './line-syntax.ts';
 import type { RingConfig, TicketConfig } from './model.ts';
 import { printPrerequisite } from './attr-prereq.ts';
 
@@ -62,7 +62,7 @@ function printMembers(config: RingConfig): string[] {
  */
 function printLeaseUnit({ leaseUnit, tickets }: RingConfig): string[] {
   const isShown = tickets.some((ticket) =>
-    ticketSpans(ticket).some(([key, ms]) => key !== 'short-lease' && ms % 1000 !== 0),
+    ticketSpans(ticket).some(([key, ms]) => !isOwnKey(key) && ms % 1000 !== 0),
   );
   if (leaseUnit === 's' || isShown) return [];
   return [
@@ -96,6 +96,7 @@ function ticketSpans(ticket: TicketConfig): [KeywordName, number][] {
   const spans: [KeywordName, number, number | null][] = [
     ['expire', ticket.expireMs, keywords.expire.value.defaultMs],
     ['short-lease', ticket.shortLeaseMs ?? 0, 0],
+    ['short-renewal', ticket.shortRenewalMs ?? 0, 0],
     ['timeout', ticket.timeoutMs, keywords.timeout.value.defaultMs],
     ['renewal-freq', ticket.renewalMs, Math.floor(ticket.expireMs / 2)],
     ['acquire-after', ticket.acquireAfterMs, ticket.isAcquireAfterSet ? null : 0],

@@ -99,6 +99,7 @@ const initialValues = (): TicketValues => ({
 const uninherited = () => ({
   renewalMs: null,
   shortLeaseMs: undefined,
+  shortRenewalMs: undefined,
   acquireAfterMs: 0,
   isAcquireAfterSet: false,
   handler: null,
@@ -200,20 +201,31 @@ function withUsableShortLease(
   leaseUnit: RingConfig['leaseUnit'],
   report: Report,
 ): TicketConfig {
-  const { shortLeaseMs, ...plain } = ticket;
-  if (shortLeaseMs === undefined) return plain;
-  const rules: readonly (readonly [boolean, string])[] = [
-    [ticket.mode === 'automatic', 'a manual ticket has no lease'],
-    [shortLeaseMs < ticket.expireMs, 'it must be less than expire'],
-    [shortLeaseMs >= 2 * ticket.renewalMs, 'it must be at least twice renewal-freq'],
-    [
-      leaseUnit === 'ms' || shortLeaseMs % 1000 === 0,
-      'it must be whole seconds while all other durations are',
-    ],
-  ];
-  const [, broken] = rules.find(([isKept]) => !isKept) ?? [];
-  if (broken === undefined) return ticket;
-  const message = `ticket ${excerpt(ticket.name)}: short-lease is ignored, because ${broken}: remove the line, or set all times with "geo booth ticket tune"`;
-  report.warn('config-short-lease-ignored', message, place);
-  return plain;
+  const { shortLeaseMs, shortRenewalMs, ...plain } = ticket;
+  const fits = (key: TicketKey, rules: readonly (readonly [boolean, string])[]): boolean => {
+    const [, broken] = rules.find(([isKept]) => !isKept) ?? [];
+    if (broken === undefined) return true;
+    const message = `ticket ${excerpt(ticket.name)}: ${key} is ignored, because ${broken}: remove the line, or set all times with "geo booth ticket tune"`;
+    report.warn('config-short-lease-ignored', message, place);
+    return false;
+  };
+  const hasLease =
+    shortLeaseMs !== undefined &&
+    fits('short-lease', [
+      [ticket.mode === 'automatic', 'a manual ticket has no lease'],
+      [shortLeaseMs < ticket.expireMs, 'it must be less than expire'],
+      [shortLeaseMs >= 2 * ticket.renewalMs, 'it must be at least twice renewal-freq'],
+      [
+        leaseUnit === 'ms' || shortLeaseMs % 1000 === 0,
+        'it must be whole seconds while all other durations are',
+      ],
+    ]);
+  const hasRenewal =
+    shortRenewalMs !== undefined &&
+    fits('short-renewal', [
+      [hasLease, 'it needs a short-lease'],
+      [shortRenewalMs > ticket.timeoutMs, 'it must be more than timeout'],
+      [shortRenewalMs < ticket.renewalMs, 'it must be less than renewal-freq'],
+    ]);
+  return { ...plain, ...(hasLease && { shortLeaseMs }), ...(hasRenewal && { shortRenewalMs }) };
 }

@@ -14,6 +14,7 @@ import { parseWeights } from './weights.ts';
 export interface TicketValues {
   expireMs: number;
   shortLeaseMs: number | undefined;
+  shortRenewalMs: number | undefined;
   timeoutMs: number;
   retries: number;
   mode: TicketConfig['mode'];
@@ -49,6 +50,10 @@ export const setTicketValue: { readonly [Key in TicketKey]: Setter } = {
   'short-lease': (context, statement) => {
     const parsed = parseSpan(statement.value, keywords['short-lease'].value.minMs);
     context.values.shortLeaseMs = valueOrReport(parsed, context, statement) ?? undefined;
+  },
+  'short-renewal': (context, statement) => {
+    const parsed = parseSpan(statement.value, keywords['short-renewal'].value.minMs);
+    context.values.shortRenewalMs = valueOrReport(parsed, context, statement) ?? undefined;
   },
   'renewal-freq': (context, statement) => {
     const { values } = context;

@@ -5,12 +5,12 @@
 import type { Client } from './client.ts';
 import type { LogEvent } from '../../base/log-event.ts';
 import type { MemberId } from '../../base/address.ts';
-import type { DurableTicket } from '../ticket/state.ts';
+import type { PersistEffect } from '../ticket/effect.ts';
 import type { ClientAnswer, RingMessage } from '../wire/message.ts';
 import type { HandlerRun, TicketCommit } from './ports.ts';
 
 export type MemberEffect =
-  | { readonly kind: 'persist'; readonly ticket: string; readonly record: DurableTicket }
+  | (PersistEffect & { readonly ticket: string })
   | {
       readonly kind: 'send';
       readonly ticket: string;

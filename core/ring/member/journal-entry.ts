@@ -62,13 +62,17 @@ export const ticketEntry = (ticket: string, record: DurableTicket): JournalEntry
   ...(record.frozen === null ? {} : { frozen: { ...record.frozen } }),
   ...(record.isManual ? { isManual: true } : {}),
   ...(record.isUnconfirmed ? { isUnconfirmed: true } : {}),
+  // Releases before 0.12.0 do not read this field, and keep the whole stored promise.
+  ...(record.isAhead === true ? { isAhead: true } : {}),
   ...(record.unheard === undefined ? {} : { unheard: { ...record.unheard } }),
 });
 
 /** The last entry of every ticket, the removed ones first. */
 export const ticketEntries = ({ retired, tickets }: Pick<Member, 'retired' | 'tickets'>) => [
   ...[...retired].map(([name, record]) => ticketEntry(name, record)),
-  ...[...tickets].map(([name, { state }]) => ticketEntry(name, durableOf(state))),
+  ...[...tickets].map(([name, { state, storedAhead }]) =>
+    ticketEntry(name, storedAhead?.at(-1) ?? durableOf(state)),
+  ),
 ];
 
 export interface Remembered {
@@ -178,11 +182,12 @@ function readCopiesEntry(value: JsonValue | undefined): Copies | null {
 /** Absent where they are false. */
 function readFlags(
   entry: JournalEntry,
-): Pick<DurableTicket, 'isManual' | 'isUnconfirmed' | 'unheard'> | null {
+): Pick<DurableTicket, 'isManual' | 'isUnconfirmed' | 'unheard' | 'isAhead'> | null {
   const { isManual = false, isUnconfirmed = false } = entry;
   if (typeof isManual !== 'boolean' || typeof isUnconfirmed !== 'boolean') return null;
   const unheard = readUnheard(entry);
-  return unheard && { isManual, isUnconfirmed, ...unheard };
+  const ahead = entry['isAhead'] === true ? { isAhead: true } : {};
+  return unheard && { isManual, isUnconfirmed, ...unheard, ...ahead };
 }
 
 /** undefined: damaged; null: the value was stored as null. */

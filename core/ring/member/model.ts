@@ -8,6 +8,7 @@ import type { MemberId } from '../../base/address.ts';
 import type { Random } from '../../base/random.ts';
 import type { RingConfig, RingMember, TicketConfig } from '../config/model.ts';
 import { type DurableTicket, type TicketState, initialState } from '../ticket/state.ts';
+import type { StoredAhead } from '../ticket/store-ahead.ts';
 import type { AuthKey } from '../wire/authentication.ts';
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
 import type { RefusalReason, SenderInfo } from '../wire/message.ts';
@@ -77,6 +78,8 @@ export interface Recollection {
 export interface TicketSlot {
   readonly config: TicketConfig;
   state: TicketState;
+  /** Absent or empty: the journal has no promise beyond those of `state`. */
+  storedAhead?: StoredAhead;
   /** Absent: this site has not renewed a lease. */
   headroom?: Headroom;
   /** Why this site last stopped the service without a request; absent: it has not. */

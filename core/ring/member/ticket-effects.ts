@@ -28,7 +28,7 @@ export function translate(
   const ticket = slot.config.name;
   switch (effect.kind) {
     case 'persist':
-      return [{ kind: 'persist', ticket, record: effect.record }];
+      return [{ ticket, ...effect }];
     case 'send': {
       const { validForMs, ...message } =
         handover === null

@@ -286,7 +286,9 @@ const WRITES_MS = 500;
 export function electionMs(config: TicketConfig, { rivals, hasWitness }: ElectionScene): number {
   // A site sees the last promise of a witness late, and has to pause between its vote and its first heartbeat.
   const witnessMs = hasWitness ? 2 * config.timeoutMs : 0;
-  const ownMs = longestElectionMs(config) + config.timeoutMs + WRITES_MS;
+  // With `short-renewal`, the ring has no booth and no Pacemaker. The `timeout` that booth would need covers the writes.
+  const writesMs = config.shortRenewalMs === undefined ? WRITES_MS : 0;
+  const ownMs = longestElectionMs(config) + config.timeoutMs + writesMs;
   return ownMs + witnessMs + rivals * splitVoteMs(config);
 }
 

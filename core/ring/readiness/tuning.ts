@@ -4,7 +4,7 @@ import { printSpan } from '../config/duration.ts';
 import type { TicketConfig } from '../config/model.ts';
 import { MAX_DRIFT } from '../ticket/clock-drift.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
-import { COMMIT_MARGIN_MS_MIN, shortestLeaseMs } from '../ticket/lease-times.ts';
+import { COMMIT_MARGIN_MS_MIN, retrySpanMs, shortestLeaseMs } from '../ticket/lease-times.ts';
 import { overrunMs, fullHeadroomMs } from '../ticket/stop-in-time.ts';
 import { type ElectionScene, SLOW_CLOCK, electionMs } from './failover-outlook.ts';
 
@@ -15,6 +15,8 @@ export interface TuningFacts extends ElectionScene {
   readonly stopMs: number;
   /** What rules out short leases; null: nothing does. */
   readonly limit: LeaseLimit | null;
+  /** False: a member runs a release before 0.12.0, which waits for its disk in each renewal and ignores `short-renewal`. */
+  readonly renewsFromMemory: boolean;
 }
 
 export interface LeaseLimit {
@@ -38,13 +40,16 @@ export function effectOf(config: TicketConfig, facts: TuningFacts): TimingEffect
   );
   return {
     failoverMs: Math.ceil(waitMs * SLOW_CLOCK) + electionMs(config, facts),
-    // After the outage, the next retry has to be sent and answered.
     survivesMs: Math.max(
       0,
-      Math.floor(fullHeadroomMs(config, facts.stopMs) - config.timeoutMs - exchangeMs(facts)),
+      Math.floor(fullHeadroomMs(config, facts.stopMs) - retryMs(config, facts)),
     ),
   };
 }
+
+/** After an outage, the next retry has to be sent and answered. */
+const retryMs = (pace: Pace, facts: TuningFacts): number =>
+  retrySpanMs(pace) + (pace.shortRenewalMs === undefined ? exchangeMs(facts) : facts.roundTripMs);
 
 /** A message and its answer are each written to a journal first. */
 const exchangeMs = ({ roundTripMs, flushMs }: TuningFacts): number => roundTripMs + 2 * flushMs;
@@ -57,10 +62,23 @@ export const LONG_LEASE_MS = 20_000;
 const TIMEOUT_MS = { least: 150, most: 5000 } as const;
 /** booth allows no fewer. An unanswered renewal starts again anyway. */
 const RETRIES = 3;
-/** Garbage collections and disks stall for up to about this long on healthy hosts. */
-const SURVIVES_MS_MIN = 1000;
-/** With this share of the failover time as its `timeout`, a ticket is renewed about six times in each lease. */
-const TIMEOUT_SHARE = 1 / 32;
+/** On healthy hosts, a disk stalls for up to about the first time, and a process or a link for up to the second. */
+const SURVIVES_MS_MIN = { withDisk: 1000, fromMemory: 500 } as const;
+/**
+ * The share of the failover time that `timeout` gets. A ticket is then renewed about 6 or 23 times in each lease. The rare pace is for
+ * rings in which a renewal is expensive, because it writes to Pacemaker or a witness, or runs a handler.
+ */
+const TIMEOUT_SHARE = { rare: 1 / 32, frequent: 1 / 100 } as const;
+/** The same for `short-renewal`, which keeps the frequent pace where `timeout` cannot be shorter. */
+const RENEWAL_SHARE = 1 / 25;
+/** Existing options are replaced only by ones that survive outages this much longer, because each measurement differs a little. */
+const WORTHWHILE_GAIN = 1.1;
+
+/** How often a ticket is renewed and retried. */
+type Pace = Pick<TicketConfig, 'timeoutMs' | 'retries' | 'renewalMs' | 'shortRenewalMs'>;
+
+const mayRenewOften = ({ limit, renewsFromMemory }: TuningFacts): boolean =>
+  limit === null && renewsFromMemory;
 
 /** Whole seconds keep the unit on the wire, which booth changes only at a restart. */
 const stepOf = (timeoutMs: number): number => (timeoutMs < 1000 ? 50 : 1000);
@@ -73,84 +91,123 @@ const leastTimeoutMs = (facts: TuningFacts): number =>
     Math.ceil,
   );
 
+/** booth requires that `renewal-freq` is longer than all retries. `short-renewal` is added only where it at least doubles the pace. */
+function paceOf(facts: TuningFacts, timeoutMs: number, wantedRenewalMs: number): Pace {
+  const renewalMs = (RETRIES + 1) * timeoutMs + stepOf(timeoutMs);
+  const shortMs = Math.max(timeoutMs + stepOf(timeoutMs), rounded(wantedRenewalMs, Math.floor));
+  const isUseful = mayRenewOften(facts) && timeoutMs < 1000 && 2 * shortMs <= renewalMs;
+  return { timeoutMs, retries: RETRIES, renewalMs, shortRenewalMs: isUseful ? shortMs : undefined };
+}
+
+const leaseStepMs = ({ timeoutMs, shortRenewalMs }: Pace): number =>
+  shortRenewalMs === undefined ? stepOf(timeoutMs) : 10;
+
 function withLease(
   config: TicketConfig,
   facts: TuningFacts,
-  timeoutMs: number,
+  pace: Pace,
   leaseMs: number,
 ): TicketConfig {
   const longMs = LONG_LEASE_MS + Math.floor(facts.stopMs / (1 - MAX_DRIFT) / 1000) * 1000;
-  const isShort = facts.limit === null && leaseMs < longMs;
-  return {
-    ...config,
-    expireMs: isShort ? longMs : leaseMs,
-    shortLeaseMs: isShort ? leaseMs : undefined,
-    renewalMs: (RETRIES + 1) * timeoutMs + stepOf(timeoutMs),
-    timeoutMs,
-    retries: RETRIES,
-  };
+  const times =
+    facts.limit === null && leaseMs < longMs
+      ? { expireMs: longMs, shortLeaseMs: leaseMs }
+      : { expireMs: leaseMs, shortLeaseMs: undefined, shortRenewalMs: undefined };
+  return { ...config, ...pace, ...times };
 }
+
+const leastSurvivedMs = ({ shortRenewalMs }: Pace): number =>
+  SURVIVES_MS_MIN[shortRenewalMs === undefined ? 'withDisk' : 'fromMemory'];
 
 /** The lease has room for a renewal with all its retries, and then for the stops. A shorter one would only add an overrun. */
-function leastLeaseMs(facts: TuningFacts, timeoutMs: number): number {
-  const [retriedMs, stepMs] = [(RETRIES + 1) * timeoutMs, stepOf(timeoutMs)];
+function leastLeaseMs(facts: TuningFacts, pace: Pace): number {
+  const { timeoutMs, renewalMs, shortRenewalMs = renewalMs } = pace;
   const reserveMs =
-    Math.max(retriedMs, SURVIVES_MS_MIN + timeoutMs + exchangeMs(facts)) + COMMIT_MARGIN_MS_MIN;
-  const neededMs = (retriedMs + stepMs + reserveMs + facts.stopMs) / (1 - MAX_DRIFT);
-  return Math.max(facts.limit?.leastExpireMs ?? 0, Math.ceil(neededMs / stepMs) * stepMs);
+    Math.max((RETRIES + 1) * timeoutMs, leastSurvivedMs(pace) + retryMs(pace, facts)) +
+    COMMIT_MARGIN_MS_MIN;
+  const neededMs = (shortRenewalMs + reserveMs + facts.stopMs) / (1 - MAX_DRIFT);
+  const stepMs = leaseStepMs(pace);
+  return Math.max(
+    facts.limit?.leastExpireMs ?? 0,
+    2 * renewalMs,
+    Math.ceil(neededMs / stepMs) * stepMs,
+  );
 }
 
+const fastestPace = (facts: TuningFacts): Pace => paceOf(facts, leastTimeoutMs(facts), 0);
+
 export function fastestOptions(config: TicketConfig, facts: TuningFacts): TicketConfig {
-  const timeoutMs = leastTimeoutMs(facts);
-  return withLease(config, facts, timeoutMs, leastLeaseMs(facts, timeoutMs));
+  const pace = fastestPace(facts);
+  return withLease(config, facts, pace, leastLeaseMs(facts, pace));
 }
 
 /** The longest lease that keeps the time, because it survives the longest outages; null: none does. */
 function longestFitting(
   config: TicketConfig,
   facts: TuningFacts,
-  timeoutMs: number,
+  pace: Pace,
   wantedMs: number,
 ): TicketConfig | null {
-  const stepMs = stepOf(timeoutMs);
+  const [stepMs, leastMs] = [leaseStepMs(pace), leastLeaseMs(facts, pace)];
   for (
     let leaseMs = Math.floor(wantedMs / stepMs) * stepMs;
-    leaseMs >= leastLeaseMs(facts, timeoutMs);
+    leaseMs >= leastMs;
     leaseMs -= stepMs
   ) {
-    const options = withLease(config, facts, timeoutMs, leaseMs);
+    const options = withLease(config, facts, pace, leaseMs);
     if (effectOf(options, facts).failoverMs <= wantedMs) return options;
   }
   return null;
 }
 
-/** null: the ring cannot keep that time. Options from an earlier run stay, although each measurement differs a little. */
+/** The options come from an earlier run for that time, perhaps of an earlier release, and still keep it. */
+export function isTunedTo(config: TicketConfig, facts: TuningFacts, wantedMs: number): boolean {
+  const { timeoutMs, shortRenewalMs = Infinity } = config;
+  if (timeoutMs < Math.max(facts.limit?.leastTimeoutMs ?? 0, 0.75 * leastTimeoutMs(facts)))
+    return false;
+  const again = longestFitting(config, facts, paceOf(facts, timeoutMs, shortRenewalMs), wantedMs);
+  return again !== null && haveSameTimes(again, config);
+}
+
+/** null: the ring cannot keep that time. */
 export function tunedOptions(
   config: TicketConfig,
   facts: TuningFacts,
   wantedMs: number,
 ): TicketConfig | null {
+  const best = bestOptions(config, facts, wantedMs);
+  const isBetter =
+    best !== null &&
+    mayRenewOften(facts) &&
+    effectOf(best, facts).survivesMs > WORTHWHILE_GAIN * effectOf(config, facts).survivesMs;
+  return !isBetter && isTunedTo(config, facts, wantedMs) ? config : best;
+}
+
+function bestOptions(
+  config: TicketConfig,
+  facts: TuningFacts,
+  wantedMs: number,
+): TicketConfig | null {
   const leastMs = leastTimeoutMs(facts);
-  const isStillEnough =
-    config.timeoutMs >= Math.max(facts.limit?.leastTimeoutMs ?? 0, 0.75 * leastMs);
-  const again = isStillEnough ? longestFitting(config, facts, config.timeoutMs, wantedMs) : null;
-  if (again !== null && haveSameTimes(again, config)) return config;
-  const usualMs = rounded(Math.min(TIMEOUT_MS.most, wantedMs * TIMEOUT_SHARE), Math.floor);
+  const share = TIMEOUT_SHARE[mayRenewOften(facts) ? 'frequent' : 'rare'];
+  const usualMs = rounded(Math.min(TIMEOUT_MS.most, wantedMs * share), Math.floor);
   for (
     let timeoutMs = Math.max(leastMs, usualMs);
     timeoutMs >= leastMs;
     timeoutMs -= stepOf(timeoutMs - 1)
   ) {
-    const options = longestFitting(config, facts, timeoutMs, wantedMs);
+    const pace = paceOf(facts, timeoutMs, wantedMs * RENEWAL_SHARE);
+    const options = longestFitting(config, facts, pace, wantedMs);
     if (options !== null) return options;
   }
-  return null;
+  return longestFitting(config, facts, fastestPace(facts), wantedMs);
 }
 
 /** As `geo booth ticket update` takes them: an empty value removes the option. */
 export const timeOptions = (config: TicketConfig): Readonly<Record<string, string>> => ({
   expire: printSpan(config.expireMs),
   'short-lease': config.shortLeaseMs === undefined ? '' : printSpan(config.shortLeaseMs),
+  'short-renewal': config.shortRenewalMs === undefined ? '' : printSpan(config.shortRenewalMs),
   'renewal-freq': printSpan(config.renewalMs),
   timeout: printSpan(config.timeoutMs),
   retries: String(config.retries),
@@ -165,7 +222,11 @@ export function boundingCauses(config: TicketConfig, facts: TuningFacts): string
   const causes: readonly (readonly [applies: boolean, text: string])[] = [
     [limit !== null, limit?.cause ?? ''],
     [
-      stopMs > SURVIVES_MS_MIN,
+      limit === null && !facts.renewsFromMemory,
+      'a member runs a release before 0.12.0, which waits for its disk in each renewal',
+    ],
+    [
+      stopMs > SURVIVES_MS_MIN.withDisk,
       `its resources may need ${spanText(stopMs)} to stop (shorten their stop timeouts, or let them be killed at the deadline)`,
     ],
     [config.acquireAfterMs > 0, `acquire-after adds ${spanText(config.acquireAfterMs)}`],
@@ -176,6 +237,6 @@ export function boundingCauses(config: TicketConfig, facts: TuningFacts): string
   ];
   return (
     causes.flatMap(([applies, text]) => (applies ? text : [])).join(', and ') ||
-    `the service has to survive a stall of ${spanText(SURVIVES_MS_MIN)}`
+    `the service has to survive a stall of ${spanText(leastSurvivedMs(fastestPace(facts)))}`
   );
 }

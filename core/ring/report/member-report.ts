@@ -334,6 +334,11 @@ export const MemberReport = Type.Object(
         description: 'true: it answers probes over UDP, as releases since 0.10.0 do',
       }),
     ),
+    renewsFromMemory: Type.Optional(
+      Type.Boolean({
+        description: 'true: its renewals of short leases wait for no disk, as since release 0.12.0',
+      }),
+    ),
     knowsSkippedSites: Type.Optional(
       Type.Boolean({ description: 'true: after missing a run, it lets other sites go first' }),
     ),

@@ -84,6 +84,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     ...(key === null ? {} : { acceptsFromEpochMs: acceptsFromEpochMs(member, moment) }),
     isJournalUsable: member.journalFailure === null,
     flushMs: usualFlushMs(member),
+    renewsFromMemory: true,
     ...(member.journalFailure === null ? {} : { journalFailure: member.journalFailure }),
     config,
     keyFingerprint: key === null ? null : keyFingerprint(key),

@@ -10,7 +10,7 @@ import type { AnswerReason, Reason, ResultCode, RingCommand } from '../wire/mess
 import type { DurableTicket } from './state.ts';
 
 export type TicketEffect =
-  | { readonly kind: 'persist'; readonly record: DurableTicket }
+  | PersistEffect
   | {
       readonly kind: 'send';
       readonly to: readonly MemberId[];
@@ -36,6 +36,13 @@ export type TicketEffect =
       readonly from: MemberId;
       readonly reason: 'leader-is-not-sender' | 'lease-too-long' | 'not-a-site' | 'term-jump';
     };
+
+export interface PersistEffect {
+  readonly kind: 'persist';
+  readonly record: DurableTicket;
+  /** Only in the renewal of a short lease: the promise may be stored this far ahead (R27). */
+  readonly aheadMs?: number;
+}
 
 export const OWNER_UNKNOWN = 0;
 /** The ticket is revoked. */

@@ -3,7 +3,7 @@ import type { MemberId } from '../../base/address.ts';
 import { type Instant, after, later } from '../../base/instant.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import { declarationOf } from './declarations.ts';
-import { shortestLeaseMs } from './lease-times.ts';
+import { bindingPromise, shortestLeaseMs } from './lease-times.ts';
 import type { TicketState } from './state.ts';
 import { type TicketContext, type Turn, change, isSite } from './turn.ts';
 import { successorOf } from './successor.ts';
@@ -20,12 +20,12 @@ export const electionAfterLoss = (endedAt: Instant, context: TicketContext, extr
  */
 export function planFailover(turn: Turn): void {
   const { state, context } = turn;
-  const { now, config, self } = context;
+  const { config, self } = context;
   if (state.holder.kind !== 'member' || !isSite(context) || config.mode === 'manual') return;
   const { id, successor } = state.holder;
   const at =
     successor === undefined
-      ? electionAfterLoss(promiseEnd(state, now), context, 2 * config.timeoutMs)
+      ? electionAfterLoss(freeToStandAt(state, context), context, 2 * config.timeoutMs)
       : electionAfterHandOver(successor, context);
   const reason =
     successor !== undefined ? 'step-down' : id === self.id ? 'reacquire' : 'ticket-lost';
@@ -135,6 +135,10 @@ export const excludedBecause = (
 /** When this member's promise ends, whichever site it was given to. */
 export const promiseEnd = ({ promise }: TicketState, now: Instant): Instant =>
   promise === null ? now : later(promise.until, now);
+
+/** When no promise of this site prevents its election. A promise to itself does not. */
+export const freeToStandAt = (state: TicketState, { self, now }: TicketContext): Instant =>
+  bindingPromise(state, self.id, now)?.until ?? now;
 
 /**
  * A random wait within this site's slot, so that two sites rarely stand for election at the same time.

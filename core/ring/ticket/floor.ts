@@ -6,14 +6,22 @@
 import type { MemberId } from '../../base/address.ts';
 import { isNewer } from '../wire/copies.ts';
 import type { PeerMessage } from './input.ts';
-import { change, compose, MAX_TERM_JUMP, peersOf, persist, send, type Turn } from './turn.ts';
+import {
+  change,
+  compose,
+  MAX_TERM_JUMP,
+  peersOf,
+  persistRenewal,
+  send,
+  type Turn,
+} from './turn.ts';
 
 /** A floor from any other message reaches the disk with the next promise, which every heartbeat renews. */
 export function hearFloor(turn: Turn, { command, request, handover }: PeerMessage): void {
   const [{ floor, term }, heard] = [turn.state, handover.floor];
   if (!heard || !isNewer(heard, floor) || heard.term - term > MAX_TERM_JUMP) return;
   change(turn, { floor: heard });
-  if (command === 'ack' && request === null && turn.context.isJournalUsable) persist(turn);
+  if (command === 'ack' && request === null && turn.context.isJournalUsable) persistRenewal(turn);
 }
 
 /**
@@ -27,7 +35,7 @@ export function announceFloor(turn: Turn): void {
     peers.filter((id) => turn.context.markedPeers.has(id)),
     compose(turn, { command: 'ack' }),
   );
-  persist(turn);
+  persistRenewal(turn);
 }
 
 export function storeFloor(turn: Turn, value: string, waivedFor: MemberId | null = null): void {

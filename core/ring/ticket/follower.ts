@@ -15,6 +15,7 @@ import {
   change,
   compose,
   persist,
+  persistRenewal,
   send,
   tell,
 } from './turn.ts';
@@ -29,6 +30,7 @@ import {
   isOutsider,
   mayPromiseLess,
 } from './lease-times.ts';
+import { ONLY_RENEWS } from './round.ts';
 import { giveUpGrant } from './grant.ts';
 import { askHolder } from './lost-journal.ts';
 import { dropOwnPromise, loseLeadership } from './lease-expiry.ts';
@@ -164,7 +166,8 @@ function follow(turn: Turn, message: PeerMessage, spanMs: number): void {
   });
   if (turn.why === '') turn.why = 'this member has acknowledged its lease';
   commitFollowing(turn);
-  persist(turn);
+  if (message.isMarked && message.result === ONLY_RENEWS) persistRenewal(turn);
+  else persist(turn);
   acknowledge(turn, message);
 }
 

@@ -7,7 +7,7 @@ import { after, msBetween, type Instant } from '../../base/instant.ts';
 import type { Reason } from '../wire/message.ts';
 import { ownPromise } from './lease-length.ts';
 import type { Lease } from './state.ts';
-import { nameOf, type Turn, change, persist, tell } from './turn.ts';
+import { nameOf, type Turn, change, persist, persistRenewal, tell } from './turn.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import { leaseEnd, leftMs, nextRenewal, surrenderAt, valuesOfRound } from './lease-times.ts';
@@ -15,7 +15,7 @@ import { dropOwnPromise } from './lease-expiry.ts';
 import { settleRevoke } from './revoke.ts';
 import { noteBackers } from './backers.ts';
 import { lastLedTerm, neededStopMs } from './gate.ts';
-import { isEveryoneIn, needsUpdates, recordAck, startRound } from './round.ts';
+import { isEveryoneIn, isOnlyRenewing, needsUpdates, recordAck, startRound } from './round.ts';
 import { refreshCommit, tryCommitGrant } from './commit-to-cluster.ts';
 import { stopBefore, beginStopAt } from './stop-in-time.ts';
 import { jitterMs } from './election-times.ts';
@@ -60,9 +60,12 @@ export function sendHeartbeat(turn: Turn): void {
   const { state, context } = turn;
   if (context.config.mode === 'automatic')
     change(turn, { promise: ownPromise(state, context, state.term) });
-  persist(turn);
+  persistRound(turn);
   startRound(turn, 'heartbeat');
 }
+
+const persistRound = (turn: Turn): void =>
+  isOnlyRenewing(turn) ? persistRenewal(turn) : persist(turn);
 
 /** An ack to the present round. */
 export function onAck(turn: Turn, message: PeerMessage): void {
@@ -127,7 +130,7 @@ function onQuorum(turn: Turn): void {
   // because the promise behind the lease was on disk before the heartbeat left.
   tryCommitGrant(turn);
   refreshCommit(turn);
-  persist(turn);
+  persistRound(turn);
   if (needsUpdates(turn)) startRound(turn, 'update');
 }
 

@@ -30,7 +30,7 @@ export function surrenderExpiredLease(turn: Turn): void {
     fields: { lateMs: Math.max(0, lateMs), why, term: lease.term },
   });
   change(turn, {
-    lostLease: { term: lease.term, promisedUntil: promiseEnd(turn.state, now) },
+    lostLease: { term: turn.state.term, promisedUntil: promiseEnd(turn.state, now) },
     isCutOff: config.shortLeaseMs !== undefined && members.length > 1,
   });
   loseLeadership(turn);

@@ -85,17 +85,26 @@ export const mayPromiseLess = ({ state, context }: Turn, { isMarked }: PeerMessa
   isMarked && !isAbstaining(state, context.now);
 
 /**
- * Time between two renewals: `renewal-freq`, or less if two lost rounds or a slow cluster would
+ * Time between two renewals: `short-renewal` or `renewal-freq`, or less if two lost rounds or a slow cluster would
  * otherwise cost the lease (R6). Booth accepts a renewal-freq above expire, and then loses the lease.
  */
 export function renewalSpanMs({
   expireMs,
   renewalMs,
+  shortRenewalMs,
   timeoutMs,
-}: Pick<TicketConfig, 'expireMs' | 'renewalMs' | 'timeoutMs'>): number {
+}: Pick<TicketConfig, 'expireMs' | 'renewalMs' | 'shortRenewalMs' | 'timeoutMs'>): number {
   const latestMs = expireMs * (1 - MAX_DRIFT) - expireMs * COMMIT_MARGIN_MAX - 2 * timeoutMs;
-  return Math.min(renewalMs, Math.max(expireMs / 2, latestMs));
+  return Math.min(shortRenewalMs ?? renewalMs, Math.max(expireMs / 2, latestMs));
 }
+
+/** Time between the repetitions of a heartbeat, once it has been unanswered for `timeout`. */
+export const retrySpanMs = ({
+  shortRenewalMs = Infinity,
+  timeoutMs,
+  retries,
+}: Pick<TicketConfig, 'shortRenewalMs' | 'timeoutMs' | 'retries'>): number =>
+  Math.min(timeoutMs, Math.ceil(shortRenewalMs / (retries + 1)));
 
 /** With more tickets than this, their renewals begin at so many moments. */
 const RENEWAL_MOMENTS = 20;

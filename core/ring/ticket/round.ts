@@ -19,8 +19,19 @@ import { neededStopMs } from './gate.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import type { OutgoingMessage } from './effect.ts';
-import { leaseEnd, valuesOfRound } from './lease-times.ts';
+import { leaseEnd, retrySpanMs, valuesOfRound } from './lease-times.ts';
+import type { TicketConfig } from '../config/model.ts';
 import type { Round } from './state.ts';
+
+/** The `result` of a heartbeat that members may acknowledge from memory (R27). */
+export const ONLY_RENEWS: OutgoingMessage['result'] = 'async';
+
+/** No request waits until a quorum has stored what the heartbeats carry. */
+export const isOnlyRenewing = ({ state: { lease, term, copyRequests }, context }: Turn): boolean =>
+  context.config.shortLeaseMs !== undefined &&
+  lease?.term === term &&
+  copyRequests.length === 0 &&
+  isWholeRingMarked(context);
 
 export function startRound(
   turn: Turn,
@@ -36,7 +47,7 @@ export function startRound(
       nonce: freshNonce(turn),
       sentAt: now,
       resendAt: after(now, config.timeoutMs),
-      resendsLeft: config.retries,
+      resendsLeft: Math.floor((config.retries * config.timeoutMs) / resendMs(command, config)),
       stopMs: neededStopMs(turn.state, turn.context),
       acked: [self.id],
       isCounted: false,
@@ -45,6 +56,9 @@ export function startRound(
   });
   broadcast(turn, roundMessage(turn, command, reason));
 }
+
+const resendMs = (command: Round['command'], config: TicketConfig): number =>
+  command === 'heartbeat' ? retrySpanMs(config) : config.timeoutMs;
 
 /** Repeats the round to the members that have not answered; false when no repetition is left. */
 export function resendRound(turn: Turn): boolean {
@@ -57,7 +71,8 @@ export function resendRound(turn: Turn): boolean {
   const { now, config } = turn.context;
   // A revoke is repeated until all members know it, because a member that missed it could undo it (R15).
   const resendsLeft = round.command === 'revoke' ? round.resendsLeft : round.resendsLeft - 1;
-  change(turn, { round: { ...round, resendsLeft, resendAt: after(now, config.timeoutMs) } });
+  const resendAt = after(now, resendMs(round.command, config));
+  change(turn, { round: { ...round, resendsLeft, resendAt } });
   const isSelective = round.acked.length > 1;
   send(turn, missingFrom(turn, round), roundMessage(turn, round.command, 'none'), isSelective);
   return true;
@@ -123,7 +138,8 @@ function roundMessage(
     case 'update': {
       // R2: the whole lease, not the rest of the old one.
       const validForMs = config.mode === 'manual' ? 0 : config.expireMs;
-      return compose(turn, { command, reason, options, leader: self.id, validForMs });
+      const result = isOnlyRenewing(turn) ? ONLY_RENEWS : 'success';
+      return compose(turn, { command, reason, result, options, leader: self.id, validForMs });
     }
     case 'revoke': {
       if (round?.successor !== undefined)

@@ -30,7 +30,7 @@ import { startRound } from './round.ts';
 import { BACKING } from './backers.ts';
 import { type DurableTicket, type StartUp, countedAnew } from './state.ts';
 import { commitRevoke, refreshCommit } from './commit-to-cluster.ts';
-import { electionAfterLoss, promiseEnd, planFailover } from './election-times.ts';
+import { electionAfterLoss, freeToStandAt, planFailover } from './election-times.ts';
 import { assumeLease } from './gate.ts';
 
 /** Booth sends STATUS once; a lost answer would cost a member without journal a whole lease. */
@@ -242,7 +242,7 @@ function planFromMemory(turn: Turn): void {
     change(turn, { plannedElection: { at: now, reason: 'reacquire' } });
     return;
   }
-  const at = electionAfterLoss(promiseEnd(state, now), context, config.timeoutMs);
+  const at = electionAfterLoss(freeToStandAt(state, context), context, config.timeoutMs);
   change(turn, { plannedElection: { at, reason: isOwn ? 'reacquire' : 'ticket-lost' } });
 }
 

@@ -50,6 +50,8 @@ export interface DurableTicket {
   readonly isUnconfirmed: boolean;
   /** Present while former members may know more of the ticket than this member has heard (R26). */
   readonly unheard?: UnheardMembers | undefined;
+  /** Only in the journal: the promise was stored ahead, and the member may have given less (R27). */
+  readonly isAhead?: boolean;
 }
 
 export interface UnheardMembers {

@@ -29,6 +29,7 @@ import { heedAutomaticHolder, objectToElection, onManualClaim } from './manual.t
 import { onOutdated } from './missed-revoke.ts';
 import { finishRevoke, onRevokeAck, onRevoked } from './revoke.ts';
 import { start } from './start-up.ts';
+import { withoutLead } from './store-ahead.ts';
 import { onMyIndex, onStatus } from './status.ts';
 import { onRingChanged } from './member-list-handover.ts';
 import type { DurableTicket, TicketState } from './state.ts';
@@ -49,7 +50,11 @@ export interface StepResult {
 
 const GRANT_FAILURES_MAX = 3;
 
-export function step(state: TicketState, input: TicketInput, context: TicketContext): StepResult {
+export function step(state: TicketState, given: TicketInput, context: TicketContext): StepResult {
+  const input =
+    given.kind === 'start' && given.durable !== null
+      ? { ...given, durable: withoutLead(given.durable, context.now) }
+      : given;
   const frozen = state.frozen ?? (input.kind === 'start' ? input.durable?.frozen : null) ?? null;
   const turn =
     frozen === null

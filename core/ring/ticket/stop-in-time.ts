@@ -75,6 +75,7 @@ export type Timing = Pick<
   | 'expireMs'
   | 'shortLeaseMs'
   | 'renewalMs'
+  | 'shortRenewalMs'
   | 'timeoutMs'
   | 'retries'
   | 'acquireAfterMs'

@@ -42,6 +42,13 @@ export function persist(turn: Turn): void {
   turn.effects.push({ kind: 'persist', record: durableOf(turn.state) });
 }
 
+/** Like `persist`, but with a short lease the effects wait only if the disk does not cover them yet (R27). */
+export function persistRenewal(turn: Turn): void {
+  const { shortLeaseMs, expireMs } = turn.context.config;
+  if (shortLeaseMs === undefined) persist(turn);
+  else turn.effects.push({ kind: 'persist', record: durableOf(turn.state), aheadMs: expireMs });
+}
+
 export function tell(
   turn: Turn,
   level: LogEvent['level'],

@@ -23,6 +23,7 @@ export type FaultKind =
   | StartKind
   | Exclude<ClusterChange, 'repair'>
   | 'exit'
+  | 'stall'
   | 'cut'
   | 'drop'
   | 'suspend'
@@ -227,6 +228,18 @@ const exitOf = (name: Name): Fault => ({
   strike: (world) => give(world, name, EXIT),
 });
 
+const STALL = keyedEvent({ kind: 'stall' });
+
+const stallOf = (name: Name): Fault => ({
+  kind: 'stall',
+  text: `the disk of ${name} stalls`,
+  isPossible: (world) => {
+    const { unwritten, isDiskStalled } = world.hosts[name].host;
+    return isAwake(world, name) && unwritten !== null && !isDiskStalled;
+  },
+  strike: (world) => give(world, name, STALL),
+});
+
 const abandon: Fault = {
   kind: 'abandon',
   text: 'the move is abandoned',
@@ -251,7 +264,7 @@ export const ALL_FAULTS: readonly Fault[] = [
   olderOf('B'),
   olderOf('X'),
   ...MEMBER_FAULTS,
-  ...(TICKET.shortLeaseMs === undefined ? [] : NAMES.map(exitOf)),
+  ...(TICKET.shortLeaseMs === undefined ? [] : [...NAMES.map(exitOf), ...NAMES.map(stallOf)]),
   ...CUTS.map(cutOf),
   drop,
   ...NAMES.flatMap((name) => [

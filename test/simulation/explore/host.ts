@@ -6,7 +6,11 @@ import { isBlockNeeded } from '../../../core/ring/member/handover-on-wire.ts';
 import { type Instant, after, earliest, instantOf } from '../../../core/base/instant.ts';
 import { COMMIT_MARGIN_MS_INITIAL } from '../../../core/ring/member/commit-margin.ts';
 import { declarationOf } from '../../../core/ring/ticket/declarations.ts';
-import type { CommitEffect, TicketEffect } from '../../../core/ring/ticket/effect.ts';
+import type {
+  CommitEffect,
+  PersistEffect,
+  TicketEffect,
+} from '../../../core/ring/ticket/effect.ts';
 import { assumedOverrunMs, handoverOf } from '../../../core/ring/ticket/gate.ts';
 import type { PeerMessage, TicketInput } from '../../../core/ring/ticket/input.ts';
 import {
@@ -14,6 +18,7 @@ import {
   type TicketState,
   initialState,
 } from '../../../core/ring/ticket/state.ts';
+import { planWrite, type StoredAhead } from '../../../core/ring/ticket/store-ahead.ts';
 import { step } from '../../../core/ring/ticket/step.ts';
 import type { TicketContext, TicketStops } from '../../../core/ring/ticket/turn.ts';
 import type { Handover } from '../../../core/ring/wire/handover.ts';
@@ -51,6 +56,10 @@ export interface Host {
   readonly ticket: TicketState;
   readonly wakeAt: Instant | null;
   readonly journal: DurableTicket | null;
+  /** What the daemon is writing in the background; null: nothing is stored ahead (R27). */
+  readonly unwritten: StoredAhead | null;
+  /** Writes in the background do not finish before the next write that an effect waits for. */
+  readonly isDiskStalled: boolean;
   /** When the daemon started, while the grant in the cluster is still that of the daemon before it; else null. */
   readonly startedAt: Instant | null;
   /** Peers that the daemon has heard since its start. Only these are known to run geobooth. */
@@ -76,7 +85,7 @@ export type HostEvent =
   | { readonly kind: 'receive'; readonly datagram: Datagram }
   | { readonly kind: 'start'; readonly how: StartKind }
   | { readonly kind: 'request'; readonly input: TicketInput }
-  | { readonly kind: 'downgrade' }
+  | { readonly kind: 'downgrade' | 'stall' }
   | {
       readonly kind: 'members';
       readonly lists: TicketContext['lists'];
@@ -113,6 +122,8 @@ export const newHost = (name: Name): Host => ({
   ticket: initialState,
   wakeAt: null,
   journal: null,
+  unwritten: null,
+  isDiskStalled: false,
   startedAt: null,
   heard: [],
   drawn: 0,
@@ -148,6 +159,9 @@ export function react(host: Host, event: HostEvent): Reaction {
       break;
     case 'downgrade':
       update(work, { isOlder: true });
+      break;
+    case 'stall':
+      update(work, { isDiskStalled: true });
       break;
     case 'start':
       start(work, event.how);
@@ -185,6 +199,7 @@ function start(work: Work, how: StartKind): void {
   const input = startInput(work.host, how);
   update(work, {
     ticket: initialState,
+    unwritten: null,
     startedAt: cluster?.stored.granted === true ? now : null,
     heard: [],
     stops: cluster === null ? { longestMs: 0, isIdle: false } : null,
@@ -234,13 +249,22 @@ function give(work: Work, input: TicketInput): void {
       work.isAlone ||= effect.result === 'success';
     if (effect.kind === 'answer' && effect.request === REVOKE_REQUEST)
       work.isRevoked ||= effect.result === 'success';
-    if (effect.kind !== 'persist') continue;
-    work.isNews = true;
-    update(work, { journal: effect.record });
+    if (effect.kind === 'persist') persist(work, effect);
   }
   // The cluster gets only the newest commit of a step.
   const commit = effects.findLast((effect) => effect.kind === 'commit');
   if (commit !== undefined) store(work, commit);
+}
+
+function persist(work: Work, effect: PersistEffect): void {
+  const { journal, unwritten, now, isDiskStalled } = work.host;
+  const before = journal === null || unwritten === null ? [] : [journal, ...unwritten];
+  const { stored, write } = planWrite(before, effect, now);
+  work.isNews = true;
+  if (write === null) return;
+  if (isDiskStalled && !write.isAwaited) return update(work, { unwritten: stored.slice(1) });
+  const left = stored.length === 0 ? null : [];
+  update(work, { journal: write.record, unwritten: left, isDiskStalled: false });
 }
 
 function store(work: Work, { kind: _kind, sequence, ...stored }: CommitEffect): void {
