@@ -17,7 +17,7 @@ import { waitUntil } from '../support/wait-until.ts';
 export interface Manager {
   readonly hosts: DatabaseHosts;
   /** Waits until the standby is synchronous, and would take over in the configured time. */
-  readonly untilReady: (primary: Site) => Promise<unknown>;
+  untilReady: (primary: Site) => Promise<unknown>;
   readonly move: (from: Site) => Promise<unknown>;
   readonly boot: (site: Site) => Promise<unknown>;
 }

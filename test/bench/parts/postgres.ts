@@ -1,88 +1,37 @@
 // How long a busy database accepts no commit in moves and failures, with geobooth and with Debian's Patroni.
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hostNames } from '../../interop/chapter/hosts.ts';
 import {
   addresses,
   makeDatabaseHostsWithDisks,
-  otherThan,
   sites,
   type DatabaseHosts,
-  type Site,
 } from '../../interop/postgres/database-hosts.ts';
-import { delayBetween, dropPackets } from '../../interop/postgres/links.ts';
+import { delayBetween } from '../../interop/postgres/links.ts';
 import { INCLUDED, PASSWORD_FILE, startPgBouncer } from '../../interop/postgres/pgbouncer.ts';
-import { startLoad, type Noticed } from '../../interop/postgres/under-load.ts';
+import { startLoad, untilProtected, type Noticed } from '../../interop/postgres/under-load.ts';
 import { barChart } from '../chart.ts';
+import {
+  allLinksDown,
+  cutOff,
+  cutOffFor,
+  move,
+  overload,
+  powerCut,
+  restart,
+  stalledJournals,
+  type Contender,
+  type Event,
+} from '../database-events.ts';
+import { idleSecsPerMinute } from '../idle-cost.ts';
 import { geobooth, patroni, type Manager } from '../database-managers.ts';
 import { compareAt, type Measure } from '../measure.ts';
 import type { Part, PartContext } from '../part.ts';
 
 const ROUND_TRIP_MS = 20;
 const CHART = 'dist-pictures/failover.svg';
-
-interface Contender extends Manager {
-  readonly name: string;
-  primary: Site;
-}
-
-interface Event {
-  readonly what: string;
-  readonly strike: (at: Contender, run: number) => Promise<unknown>;
-  readonly repair?: (at: Contender, former: Site) => Promise<unknown>;
-}
-
-const move: Event = {
-  what: 'planned move',
-  strike: (at) => at.move(at.primary).then(() => otherThan(at.primary)),
-};
-
-const outages: readonly Event[] = [
-  {
-    what: 'power cut',
-    strike: ({ hosts, primary }) => hosts.cutPower(primary),
-    repair: (at, former) => at.boot(former),
-  },
-  {
-    what: 'holder cut off',
-    strike: ({ hosts, primary }) =>
-      dropPackets(hosts, `ip saddr ${addresses[primary]}`, `ip daddr ${addresses[primary]}`),
-    repair: ({ hosts }) => dropPackets(hosts),
-  },
-  {
-    what: 'all links down for 8 s',
-    strike: ({ hosts }) =>
-      dropPackets(hosts, '')
-        .then(() => sleep(8000))
-        .then(() => dropPackets(hosts)),
-  },
-];
-
-/** Each member in turn, and then all at once. The daemons stay away for longer than the short lease, as in a slow upgrade. */
-const restart: Event = {
-  what: 'restart of daemons',
-  strike: ({ hosts }, run) =>
-    Promise.all(
-      hostNames
-        .filter((_, index) => [index, 3].includes(run % 4))
-        .map((host) => hosts.say(host, 'geo booth stop && sleep 4 && geo booth start')),
-    ),
-};
-
-const overload = (minutes: number): Event => ({
-  what: `${String(minutes)} min with busy cores and 1 % loss`,
-  strike: async ({ hosts }) => {
-    await dropPackets(hosts, 'numgen random mod 100 == 0');
-    for (let index = 0; index < 2 * availableParallelism(); index += 1)
-      await hosts.say(
-        'client',
-        `timeout ${String(60 * minutes)} sha256sum /dev/zero >/dev/null 2>&1 &`,
-      );
-    await sleep(60_000 * minutes);
-  },
-});
 
 async function contender(
   context: PartContext,
@@ -137,9 +86,58 @@ function rowsOf(
   const note =
     theirs.length > 0
       ? `${lost}; Patroni lost ${sum(theirs, (one) => one.lost)}`
-      : `${lost}, ${sum(ours, (one) => one.errors.length)} client errors, ${sum(ours, (one) => one.promotions)} promotions`;
+      : `${lost}, ${sum(ours, (one) => one.errors.length)} client errors, ${sum(ours, (one) => one.promotions)} promotions, ${sum(ours, (one) => Number(one.hasRestarted))} restarts`;
   return [compareAt({ ...common, what }, 0.5), compareAt({ ...common, what: '  worst', note }, 1)];
 }
+
+async function tune(at: Contender, seconds: number): Promise<void> {
+  await untilProtected(at.hosts, at.primary);
+  await at.hosts.say(at.primary, `geo booth ticket tune db --failover ${String(seconds)}s`);
+  at.untilReady = (site) => untilProtected(at.hosts, site, seconds);
+}
+
+async function shortestSeconds({ hosts, primary }: Contender): Promise<number> {
+  await untilProtected(hosts, primary);
+  const { stdout } = await hosts.run(primary, 'geo booth ticket tune db --output-format json');
+  return JSON.parse(stdout).best.failoverMs / 1000;
+}
+
+async function idleRow(both: readonly Contender[], minutes: number): Promise<Measure> {
+  for (const one of both) await one.untilReady(one.primary);
+  const [ours = NaN, theirs = NaN] = await Promise.all(
+    both.map(({ hosts }) => idleSecsPerMinute(hosts, minutes)),
+  );
+  const reference = { what: 'Patroni', samples: [theirs] };
+  return compareAt(
+    { what: 'processor time while idle', unit: 's/min', geobooth: [ours], reference },
+    0.5,
+  );
+}
+
+async function pooledRows(at: Contender, runs: number): Promise<Measure[]> {
+  await startPgBouncer(at.hosts, sites[1]);
+  await at.hosts.say(
+    sites[1],
+    `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
+  );
+  const pooled = { ...move, what: 'move behind PgBouncer' };
+  return rowsOf(pooled.what, await play(at, pooled, runs, addresses[sites[1]]));
+}
+
+/** The ticket gets a second resource, whose stop may take 15 s. */
+async function slowStopRows(at: Contender, runs: number): Promise<Measure[]> {
+  for (const site of sites)
+    await at.hosts.say(
+      site,
+      'geo resource create web ocf:geobooth:dummy op stop timeout=15s --ticket db',
+    );
+  await tune(at, 35);
+  const event = cutOffFor(10);
+  return rowsOf(`${event.what}, at 35 s with a stop of 15 s`, await play(at, event, runs));
+}
+
+const compared = [move, powerCut, cutOff, allLinksDown];
+const survived = [cutOffFor(3), stalledJournals, restart];
 
 export const postgresPart: Part = {
   name: 'postgres',
@@ -154,48 +152,48 @@ export const postgresPart: Part = {
     'patroni',
     'pgbouncer',
   ],
-  limitSecs: { full: 6000, quick: 900 },
+  limitSecs: { full: 7200, quick: 1200 },
   run: async (context) => {
     const [runs, pooledMoves, minutes] = context.isQuick ? [1, 3, 0.5] : [10, 50, 30];
-    const chosen = outages.find(({ what }) => what === context.outage);
+    const events = [...compared, ...survived];
+    const chosen = events.find(({ what }) => what === context.outage);
     if (context.outage !== null && chosen === undefined)
       throw new Error(
-        `no outage "${context.outage}"; there are: ${outages.map(({ what }) => what).join(', ')}`,
+        `no outage "${context.outage}"; there are: ${events.map(({ what }) => what).join(', ')}`,
       );
     const [ours, theirs] = await Promise.all([
       contender(context, 'geobooth', geobooth),
       contender(context, 'Patroni', patroni),
     ]);
-    // Both mostly wait, so they can run side by side.
-    const compare = async (event: Event) =>
-      rowsOf(
-        event.what,
-        ...(await Promise.all([play(ours, event, runs), play(theirs, event, runs)])),
-      );
-    if (chosen !== undefined) return context.report(...(await compare(chosen)));
-    const compared = [
-      rowsOf(move.what, await play(ours, move, runs), await play(theirs, move, runs)),
-    ];
-    context.report(...compared.flat());
-    for (const event of outages) {
-      const rows = await compare(event);
-      compared.push(rows);
+    const ofPatroni = new Map<Event, Noticed[]>();
+    const measure = async (event: Event): Promise<[Measure, Measure]> => {
+      const playPatroni = async () => ofPatroni.set(event, await play(theirs, event, runs));
+      // In an outage both mostly wait, so they can run side by side.
+      const isBeside = event !== move && compared.includes(event);
+      const [noticed] = await Promise.all([play(ours, event, runs), isBeside && playPatroni()]);
+      if (event === move) await playPatroni();
+      const rows = rowsOf(event.what, noticed, ofPatroni.get(event));
       context.report(...rows);
-    }
+      return rows;
+    };
+    if (chosen !== undefined) return void (await measure(chosen));
+    context.report(await idleRow([ours, theirs], context.isQuick ? 0.5 : 1));
+    const bars: [Measure, Measure][] = [];
+    for (const event of compared) bars.push(await measure(event));
     await theirs.hosts.dispose();
     mkdirSync(dirname(CHART), { recursive: true });
-    writeFileSync(CHART, barChart(compared));
-    context.report(...rowsOf(restart.what, await play(ours, restart, runs)));
-    await startPgBouncer(ours.hosts, sites[1]);
-    await ours.hosts.say(
-      sites[1],
-      `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
-    );
-    const pooled = { ...move, what: 'move behind PgBouncer' };
+    writeFileSync(CHART, barChart(bars));
+    const seconds = await shortestSeconds(ours);
+    await tune(ours, seconds);
+    const fastest = await play(ours, powerCut, runs);
     context.report(
-      ...rowsOf(pooled.what, await play(ours, pooled, pooledMoves, addresses[sites[1]])),
+      ...rowsOf(`power cut, at ${String(seconds)} s`, fastest, ofPatroni.get(powerCut)),
     );
+    await tune(ours, 5);
+    for (const event of survived) await measure(event);
+    context.report(...(await pooledRows(ours, pooledMoves)));
     const busy = overload(minutes);
     context.report({ ...rowsOf(busy.what, await play(ours, busy, 1))[1], what: busy.what });
+    context.report(...(await slowStopRows(ours, runs)));
   },
 };

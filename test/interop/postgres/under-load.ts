@@ -52,6 +52,8 @@ export interface Noticed {
   /** For how long the former primary still answered after the new one had. */
   readonly overlapMs: number;
   readonly promotions: number;
+  /** The server that is the primary now has been started during the event. */
+  readonly hasRestarted: boolean;
   readonly primary: Site;
 }
 
@@ -105,6 +107,11 @@ export async function startLoad(hosts: DatabaseHosts, pooler?: string) {
       errors: writes.flatMap(({ kind, id }) => (kind === 'error' ? id : [])),
       overlapMs: twoPrimariesMs(writes),
       promotions: new Set(commits.map(({ timeline }) => timeline)).size - 1,
+      hasRestarted:
+        (await hosts.sql(
+          primary,
+          `select pg_postmaster_start_time() > to_timestamp(${String(first.startMs / 1000)})`,
+        )) === 't',
       primary,
     };
   };
