@@ -9,6 +9,9 @@ const IDLE_MS = 15_000;
 /** Requests that overlap, as during a move, need a connection each. The surplus ones then stay idle, and expire. */
 const IDLE_MAX = 3;
 
+/** Only these have a single answer, and may be sent twice. */
+const REPEATABLE: ReadonlySet<string> = new Set(['report', 'report-changed', 'name-user']);
+
 /** The connection has ended since its last use: the member has restarted, or its release closes after each answer. */
 const isStale = ({ code }: Problem): boolean =>
   code === 'closed-early' || code === 'connection-lost';
@@ -35,9 +38,7 @@ export function keptLines(): typeof tcpDial {
   };
   return (key, leadMs = 0) =>
     (to, request) => {
-      // Only these have a single answer, and may be sent twice.
-      if (request.command !== 'report' && request.command !== 'report-changed')
-        return tcpDial(key, leadMs)(to, request);
+      if (!REPEATABLE.has(request.command)) return tcpDial(key, leadMs)(to, request);
       const how = { key, leadMs, keepsOpen: true };
       const reused = idleTo(to).at(-1);
       let line = reused ?? open(to);

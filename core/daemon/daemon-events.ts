@@ -25,7 +25,8 @@ export interface DaemonEvents {
 }
 
 export function daemonEvents(settings: DaemonSettings, isInBackground: boolean): DaemonEvents {
-  const logger = openLogger(settings, isInBackground);
+  let inForce = settings;
+  const logger = openLogger(() => inForce, isInBackground);
   const stream = eventFeed({ epochMs: Date.now });
   const history = recordEvents({ self: settings.self.address.text, epochMs: Date.now });
   const tally = newTally();
@@ -60,6 +61,7 @@ export function daemonEvents(settings: DaemonSettings, isInBackground: boolean):
       };
     },
     follow: (changed) => {
+      inForce = changed;
       logger.setLevel(levelOf(changed));
     },
     close: logger.close,

@@ -1,6 +1,8 @@
 /** The daemon's log: its level, its format, and the lines that signals ask for. */
 import type { Problem } from '../base/problem.ts';
 import { commit, version } from '../base/version.ts';
+import { logDestination } from '../host/log-destination.ts';
+import { hasShortLeases } from '../ring/ticket/lease-times.ts';
 import { createLogger, type Logger } from '../host/logger.ts';
 import { systemLog } from '../host/system-log.ts';
 import type { Member } from '../ring/member/model.ts';
@@ -9,11 +11,13 @@ import type { TicketState } from '../ring/ticket/state.ts';
 import type { DaemonSettings } from './settings.ts';
 
 /** In the background the log also goes to the system log; in the foreground systemd or the user keeps it. */
-export function openLogger(settings: DaemonSettings, isInBackground: boolean): Logger {
+export function openLogger(inForce: () => DaemonSettings, isInBackground: boolean): Logger {
+  const settings = inForce();
   const { flags, self } = settings;
   return createLogger({
     format: flags.logFormat ?? 'auto',
     level: levelOf(settings),
+    destination: logDestination(2, () => hasShortLeases(inForce().config)),
     member: self.address.text,
     system: isInBackground ? systemLog(`boothd-${self.role}`) : null,
   });

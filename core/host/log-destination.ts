@@ -3,9 +3,10 @@
  * written directly. Terminals, pipes and sockets may be blocked by their reader: they are written
  * without waiting, lines that do not fit are dropped, and a later line tells how many.
  *
- * Writing in another thread would not help: a blocked thread keeps the process from ending.
+ * Writing in another thread would not help them: a blocked thread keeps the process from ending. Only a daemon with a short
+ * lease writes a file that way, because a stalled disk would otherwise end that lease.
  */
-import { constants, fstatSync, openSync, writeSync, type Stats } from 'node:fs';
+import { constants, fstatSync, openSync, writeFile, writeSync, type Stats } from 'node:fs';
 import { Socket } from 'node:net';
 import { isatty } from 'node:tty';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,9 +21,13 @@ export interface LogDestination {
 const MAX_QUEUED_BYTES = 1 << 20;
 
 /** Chooses how to write by the type of the descriptor. */
-export function logDestination(fd: number): LogDestination {
+export function logDestination(
+  fd: number,
+  hasShortLease: () => boolean = () => false,
+): LogDestination {
   const stats = statOf(fd);
   if (stats?.isFIFO() === true || stats?.isSocket() === true) return streamDestination(fd);
+  if (stats?.isFile() === true) return fileDestination(fd, hasShortLease);
   return immediateDestination(isatty(fd) ? withoutBlocking(fd) : fd);
 }
 
@@ -67,6 +72,38 @@ function immediateDestination(fd: number): LogDestination {
   };
 }
 
+function fileDestination(fd: number, isInBackground: () => boolean): LogDestination {
+  const [direct, lost] = [immediateDestination(fd), lostLines()];
+  let [waiting, count, isWriting] = ['', 0, false];
+  const writeAtExit = (): void => direct.write(waiting);
+  const writeWaiting = (): void => {
+    const [text, lines] = [waiting, count];
+    [waiting, count, isWriting] = ['', 0, text !== ''];
+    if (!isWriting) return void process.off('exit', writeAtExit);
+    writeFile(fd, text, (failure) => {
+      if (failure !== null) lost.add(lines);
+      writeWaiting();
+    });
+  };
+  return {
+    write: (line) => {
+      if (!isWriting && !isInBackground()) return direct.write(line);
+      if (waiting.length + line.length > MAX_QUEUED_BYTES) return lost.add();
+      waiting += `${lost.note()}${line}`;
+      count += 1 + lost.clear();
+      if (isWriting) return;
+      process.on('exit', writeAtExit);
+      writeWaiting();
+    },
+    flush: (limitMs) => untilWritten(() => !isWriting, limitMs),
+  };
+}
+
+async function untilWritten(isWritten: () => boolean, limitMs: number): Promise<void> {
+  const endsAtMs = performance.now() + limitMs;
+  while (!isWritten() && performance.now() < endsAtMs) await sleep(2);
+}
+
 function streamDestination(fd: number): LogDestination {
   const stream = new Socket({ fd, readable: false, writable: true });
   const lost = lostLines();
@@ -84,8 +121,7 @@ function streamDestination(fd: number): LogDestination {
       lost.clear();
     },
     flush: async (limitMs) => {
-      const endsAtMs = performance.now() + limitMs;
-      while (stream.writableLength > 0 && performance.now() < endsAtMs) await sleep(2);
+      await untilWritten(() => stream.writableLength === 0, limitMs);
       if (lost.note() !== '' && !stream.destroyed) stream.write(lost.note());
     },
   };
@@ -94,11 +130,15 @@ function streamDestination(fd: number): LogDestination {
 /** Written in place of lost lines. */
 export const lossText = (count: number): string => `(${count} log lines lost: the log was blocked)`;
 
-function lostLines(): { add: () => void; clear: () => void; note: () => string } {
+function lostLines(): { add: (lines?: number) => void; clear: () => number; note: () => string } {
   let count = 0;
   return {
-    add: () => (count += 1),
-    clear: () => (count = 0),
+    add: (lines = 1) => (count += lines),
+    clear: () => {
+      const before = count;
+      count = 0;
+      return before;
+    },
     note: () => (count === 0 ? '' : `${lossText(count)}\n`),
   };
 }

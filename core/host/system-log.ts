@@ -18,7 +18,7 @@ export type RunLogger = (program: BoundedProgram, done: (end: ProgramEnd) => voi
 
 const TIMEOUT_MS = 2000;
 const GRACE_MS = 200;
-const GATHER_MS = 100;
+const GATHER_MS = 1000;
 /** Lines that may wait while the system log hangs; the daemon's own log has all lines. */
 const WAITING_MAX = 1000;
 const FACILITY_DAEMON = 3 << 3;
@@ -44,7 +44,10 @@ export function systemLog(tag: string, run: RunLogger = runBounded): SystemLog {
   let isUsable = true;
   let lost = 0;
   let idle: (() => void)[] = [];
+  let gathering: NodeJS.Timeout | undefined;
   const next = (): void => {
+    clearTimeout(gathering);
+    gathering = undefined;
     if (waiting.length === 0 || !isUsable) {
       isRunning = false;
       for (const call of idle) call();
@@ -74,10 +77,13 @@ export function systemLog(tag: string, run: RunLogger = runBounded): SystemLog {
       waiting.push(fitting(prefixedLine(event, FACILITY_DAEMON)));
       if (isRunning) return;
       isRunning = true;
-      // Lines of one grant share a run of `logger`, whose start would delay the ring's messages.
-      setTimeout(next, GATHER_MS);
+      // The lines of one failover or move share a run of `logger`, whose start would delay the ring's messages.
+      gathering = setTimeout(next, GATHER_MS);
     },
-    flush: () => (isRunning ? new Promise((resolve) => idle.push(resolve)) : Promise.resolve()),
+    flush: () => {
+      if (gathering !== undefined) next();
+      return isRunning ? new Promise((resolve) => idle.push(resolve)) : Promise.resolve();
+    },
   };
 }
 

@@ -24,6 +24,7 @@ import { childNamed, element, findChild, type XmlElement } from '../../core/clus
 import { alertOperation } from './alert.ts';
 import { memberFor, operationOf } from './operations.ts';
 import type { EmbeddedState, Underway } from './state.ts';
+import { withRenewals } from './tickets-in-cib.ts';
 import { type Turn, changeStatus } from './turn.ts';
 
 /** Records an outcome and counts a failure. The repeated success of a monitor is not recorded. */
@@ -78,7 +79,7 @@ export const documentNow = (state: EmbeddedState): XmlElement =>
           execMs: 0,
           exitReason: '',
         }),
-      state.document,
+      withRenewals(state),
     );
 
 type Result = Omit<OperationResult, 'operation' | 'intervalMs' | 'key' | 'queueMs' | 'digest'>;

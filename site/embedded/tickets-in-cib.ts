@@ -7,7 +7,13 @@ import { type Problem, type Result, ok } from '../../core/base/problem.ts';
 import type { TicketState } from '../../core/cluster/cib/model.ts';
 import { type TicketChange, withTickets } from '../../core/cluster/cib/patch-ticket.ts';
 import { readTicket } from '../../core/cluster/cib/read/status.ts';
-import { attribute, childElements, childNamed } from '../../core/cluster/xml/element.ts';
+import type { EmbeddedState } from './state.ts';
+import {
+  type XmlElement,
+  attribute,
+  childElements,
+  childNamed,
+} from '../../core/cluster/xml/element.ts';
 import { type Turn, changeStatus, LAZY_WRITE_MS, log } from './turn.ts';
 
 /** Changes tickets in the document and in the model, after merging the collected renewals. */
@@ -29,15 +35,33 @@ export function storeTickets(turn: Turn, changes: readonly TicketChange[]): Resu
   return ok(null);
 }
 
-/** Collects renewals; they are on disk at most a second later. */
+/** A short lease is renewed several times a second, and nothing here relies on the `expires` in the file. */
+const WRITTEN_EVERY_S = 5;
+
+/** Collects renewals. One that is far enough from the stored one is on disk at most a second later. */
 export function keepRenewals(turn: Turn, changes: readonly TicketChange[]): Result<null, never> {
-  const { renewals, disk } = turn.state;
+  const { renewals, disk, cib } = turn.state;
+  const isNear = ({ ticket, attributes }: TicketChange): boolean => {
+    const { expires, term } = cib.tickets.get(ticket) ?? {};
+    return (
+      term === attributes['term'] &&
+      Math.abs(Number(attributes['expires']) - Number(expires)) < WRITTEN_EVERY_S
+    );
+  };
+  const lazyAt =
+    disk.lazyAt ?? (changes.every(isNear) ? null : after(turn.moment.now, LAZY_WRITE_MS));
   turn.state = {
     ...turn.state,
     renewals: new Map([...renewals, ...changes.map((change) => [change.ticket, change] as const)]),
-    disk: { ...disk, lazyAt: disk.lazyAt ?? after(turn.moment.now, LAZY_WRITE_MS) },
+    disk: { ...disk, lazyAt },
   };
   return ok(null);
+}
+
+/** The document as it would be written now. A renewal changes no time of a grant, so it needs no clock. */
+export function withRenewals({ document, renewals }: EmbeddedState): XmlElement {
+  const merged = renewals.size === 0 ? null : withTickets(document, [...renewals.values()], 0);
+  return merged?.ok === true ? merged.value : document;
 }
 
 /** Merges the collected renewals into the document. */

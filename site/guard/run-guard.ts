@@ -235,7 +235,8 @@ function takeIn(guard: Guard, words: readonly GuardWord[]): void {
   for (const word of words)
     if (word.kind === 'owe') void guard.kills.watch(stopsFor(guard, word.ticket));
   look(guard);
-  const last = words.at(-1);
+  // Nothing waits for the confirmation of a new deadline, and a short lease brings several in each second.
+  const last = words.findLast((word) => word.kind !== 'owe' || word.stops !== null);
   // The daemon starts resources only after the confirmation, so without the watchdog there is none.
   if (last !== undefined && guard.unfit === null) say(guard, { kind: 'heard', word: last.word });
 }

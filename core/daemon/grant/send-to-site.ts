@@ -34,7 +34,7 @@ export async function requestChangeAt(
   const to = site.address.text;
   record(log, { ...wanted, to }, `sent to ${to}`);
   const server = reachable({ self, listenAddress }, site);
-  if (isGeobooth(site)) {
+  if (site.id !== self.id && isGeobooth(site)) {
     const naming = { command: 'name-user', ticket, user } as const;
     // A failure only costs the user's name in the site's history.
     await requestText({ ...naming, from: self.id }, server, { dial, requestTimeoutMs: NAME_MS });

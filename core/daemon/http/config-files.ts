@@ -1,4 +1,5 @@
 /** Reads and replaces booth.conf of this member for the HTTP interface. Never reads the key. */
+import { readWhenChanged } from '../../host/when-changed.ts';
 import { CONFIG_BYTES_MAX } from '../../api/config-limits.ts';
 import type {
   ConfigDocument,
@@ -76,6 +77,10 @@ export function configFiles(
     const isActive = fingerprint === runningPrint() && !isKeyNew;
     return ok({ fingerprint, isActive, isChanged: isChanged || isKeyNew, backup, findings });
   };
+  const filePrint = readWhenChanged(path, () => {
+    const file = readConfigBytes(path);
+    return file.ok ? configFingerprint(file.value) : null;
+  });
   return {
     path,
     read: () => {
@@ -93,8 +98,7 @@ export function configFiles(
       return { ...noted, text: fileText(bytes) };
     },
     fingerprint: () => {
-      const file = readConfigBytes(path);
-      const print = file.ok ? configFingerprint(file.value) : null;
+      const print = filePrint();
       const active = runningPrint();
       const { versions = [], keys = [] } = revisions?.history() ?? {};
       const history = { versions: [...versions], keys: [...keys] };

@@ -46,9 +46,10 @@ export type MoveRun = RunningProcedure<MoveState>;
 export function runMove(first: MoveState, ports: MovePorts): MoveRun {
   const { ticket, id, from, to } = first.order;
   const asked = new Set<string>();
+  const observerFor = reusingTarget(ports);
   const run: MoveRun = driveProcedure(moveProcedure, first, {
     observe: async (state) => {
-      const facts = await observeMove(state, ports);
+      const facts = await observeMove(state, { ...ports, observe: observerFor(state) });
       if (state.stage.kind === 'check' && isReady(moveReadiness(state.order, facts)))
         for (const [site] of preparingKeepers(state.order, facts)) {
           asked.add(site);
@@ -75,6 +76,22 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
     Promise.all([...asked].map((site) => tellKeeper(site, { ticket, endedMove: id }, ports))),
   );
   return run;
+}
+
+const TARGET_VALID_MS = 1000;
+
+/** Between the stop and the grant, a move only needs to know that its target answers, and each request would prolong the downtime. */
+function reusingTarget({ observe, moment }: MovePorts): (state: MoveState) => ObserveSite {
+  let last: { readonly seen: MoveFacts['to']; readonly atMs: number } | null = null;
+  return ({ order, stage, returning }) =>
+    async (site, ticket) => {
+      if (site.address.text !== order.to) return observe(site, ticket);
+      const atMs = moment().now;
+      const isLeaving = returning === null && ['standby', 'revoke', 'drain'].includes(stage.kind);
+      if (!isLeaving || last?.seen.kind !== 'report' || atMs - last.atMs >= TARGET_VALID_MS)
+        last = { seen: await observe(site, ticket), atMs };
+      return last.seen;
+    };
 }
 
 /** Its keeper may decline to run the service unless it knows that the move is forced. */

@@ -3,13 +3,14 @@ import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { promisify } from 'node:util';
+import { hasShortLeases } from '../../ring/ticket/lease-times.ts';
 import type { DaemonSettings } from '../settings.ts';
 
 const CHRT_MS = 5000;
 
 /** Without root or without util-linux nothing changes, and `lease-tight` shows whether that matters. */
-export async function raisePriorityFor({ config: { tickets } }: DaemonSettings): Promise<void> {
-  if (tickets.every(({ shortLeaseMs }) => shortLeaseMs === undefined)) return;
+export async function raisePriorityFor({ config }: DaemonSettings): Promise<void> {
+  if (!hasShortLeases(config)) return;
   try {
     // Otherwise the resources would inherit the priority, and compete with the daemon again.
     await promisify(execFile)(

@@ -169,8 +169,13 @@ function keepReport(
 const LATE_MS = 500;
 
 /** With a short lease, a takeover begins before the request for the report of the lost site has timed out. */
-const isOverdue = (member: Member, latest: LatestReport | undefined): boolean =>
-  (latest?.agoMs ?? 0) > 2 * heartbeatMs(member) + LATE_MS;
+const isOverdue = (
+  member: Member,
+  { config }: TicketSlot,
+  latest: LatestReport | undefined,
+): boolean =>
+  (latest?.agoMs ?? 0) >
+  Math.min(2 * heartbeatMs(member) + LATE_MS, config.shortLeaseMs ?? Infinity);
 
 /** A keeper that reports without a note cannot read its data. */
 function isNoteExpected(report: SiteTicketReport, resource: string | undefined): boolean {
@@ -212,7 +217,7 @@ function viewOf(
     return {
       isRemoved: !config.members.some((one) => one.address.text === address),
       isTooOld: peer?.ignoresFloors === true,
-      isOverdue: copies.token !== null && !isAnswering && isOverdue(member, latest),
+      isOverdue: copies.token !== null && !isAnswering && isOverdue(member, slot, latest),
       isNoteExpected: report !== undefined && isNoteExpected(report, own?.resource),
       hasNoServer: lacksResource(report, own),
       ...(summary?.note === undefined ? {} : { note: summary.note }),

@@ -4,6 +4,7 @@ import { warning, type Problem } from '../../base/problem.ts';
 import { newSiteKey, readSiteKey, writeSiteKey } from '../../client/here/site-key.ts';
 import { errnoText } from '../../host/errno.ts';
 import { statePath } from '../../host/state-files.ts';
+import { readWhenChanged } from '../../host/when-changed.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
 import type { DaemonSettings } from '../settings.ts';
 import type { MemberSetup } from '../../ring/member/model.ts';
@@ -11,7 +12,8 @@ import type { MemberSetup } from '../../ring/member/model.ts';
 /** The key can be created at any time. It then stays in force for this run, even if its file is lost. */
 export function siteKeyOf({ stateDir, self }: DaemonSettings): Pick<MemberSetup, 'siteKey'> {
   let known: AuthKey | null = null;
-  return self.role === 'site' ? { siteKey: () => (known = readSiteKey(stateDir) ?? known) } : {};
+  const read = readWhenChanged(statePath(stateDir, 'site-key'), () => readSiteKey(stateDir));
+  return self.role === 'site' ? { siteKey: () => (known = read() ?? known) } : {};
 }
 
 /** For a site with one host. Returns what has failed. */

@@ -6,7 +6,7 @@
  * clock rates, so every promise of a quorum outlives the lease that is built on it (R1, R2).
  */
 import { type Instant, after, msBetween } from '../../base/instant.ts';
-import type { TicketConfig } from '../config/model.ts';
+import type { RingConfig, TicketConfig } from '../config/model.ts';
 import type { PeerMessage } from './input.ts';
 import type { TicketContext, Turn } from './turn.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
@@ -28,6 +28,9 @@ export const shortestLeaseMs = ({
   shortLeaseMs,
   expireMs,
 }: Pick<TicketConfig, 'shortLeaseMs' | 'expireMs'>): number => shortLeaseMs ?? expireMs;
+
+export const hasShortLeases = ({ tickets }: Pick<RingConfig, 'tickets'>): boolean =>
+  tickets.some(({ shortLeaseMs }) => shortLeaseMs !== undefined);
 
 export const leaseSpanMs = ({ expireMs }: Pick<TicketConfig, 'expireMs'>): number =>
   Math.floor(expireMs * (1 - MAX_DRIFT));

@@ -262,11 +262,23 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
     return {
       why: `it stopped at ${site} while the daemon of ${seen.find(({ isSelf }) => isSelf)?.address ?? site} was not running`,
     };
-  if (report === undefined || wasSilent) return { why: `${site} stopped answering` };
+  if (report === undefined || wasSilent || hasLostUnannounced(member, report, scene))
+    return { why: `${site} stopped answering` };
   return scene.change === null
     ? stopIn(report, site)
     : { why: `a planned stop at ${site}, for ${scene.change}`, isPlanned: true };
 }
+
+/** With a short lease, another site takes over while the last report of a dead holder still counts as recent. */
+const hasLostUnannounced = (
+  member: SeenMember | undefined,
+  { isHeldHere, resources }: SiteTicketReport,
+  { ticket }: Scene,
+): boolean =>
+  member?.report?.announcesChanges === true &&
+  isHeldHere &&
+  resources.every(isUp) &&
+  ticket.leader !== member.address;
 
 /** A site reports its standby only when it no longer holds the ticket, so this is known only at the end of a move. */
 function standbyText({ record: { site, open }, upEpochMs }: WatchedService, scene: Scene): string {

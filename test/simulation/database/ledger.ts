@@ -180,6 +180,7 @@ export function commitLedger(
       if (discards(book.acknowledged) || discards(book.orphan))
         scene.report(`the new copy at ${site.name} discards an acknowledged commit`);
     },
+    noteEarlyFollower: (): void => scene.measure('standbys that follow before the promotion', 1),
     confuse: (site: DatabaseSite): void =>
       scene.report(`${site.name} and its primary have different WAL on the same timeline`),
   };

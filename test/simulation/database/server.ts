@@ -163,7 +163,12 @@ export function carry(
 }
 
 /** Like PostgreSQL, a standby compares only the numbers of timelines and positions. */
-function sendWal(world: DatabaseWorld, from: DatabaseSite, sender: ServerProcess): void {
+function sendWal(
+  world: DatabaseWorld,
+  from: DatabaseSite,
+  sender: ServerProcess,
+  isClosing = false,
+): void {
   const [{ last, system }, { nowMs }] = [from.disk, world.ring.time];
   for (const to of world.sites) {
     const following = to.process?.following;
@@ -179,7 +184,7 @@ function sendWal(world: DatabaseWorld, from: DatabaseSite, sender: ServerProcess
       )
         return;
       if (!hasRecord(last, own)) return world.ledger.confuse(to);
-      [to.disk, to.process.streamedMs] = [{ ...to.disk, last }, nowMs()];
+      [to.disk, to.process.streamedMs] = [{ ...to.disk, last }, isClosing ? -Infinity : nowMs()];
       carry(world, to, from, () =>
         sender.senders.set(following, {
           lsn: Math.max(last.lsn, sender.senders.get(following)?.lsn ?? 0),
@@ -193,7 +198,7 @@ function sendWal(world: DatabaseWorld, from: DatabaseSite, sender: ServerProcess
 export function stopCleanly(world: DatabaseWorld, site: DatabaseSite): void {
   if (site.process?.role === 'primary' && !site.process.isRecovering) {
     site.disk = { ...site.disk, last: nextRecord(site.disk.last), isCleanPrimary: true };
-    sendWal(world, site, site.process);
+    sendWal(world, site, site.process, true);
   }
   site.process = null;
 }
@@ -317,6 +322,7 @@ function applyToProcess(
   if (action.kind === 'checkpoint') process.checkpointTimeline = timelineAt(site.disk.last);
   if (action.kind === 'promote') {
     world.ledger.promote(site, site.disk);
+    checkEarlyFollowers(world, site, action.timeline);
     site.disk = {
       ...site.disk,
       last: nextRecord(site.disk.last, action.timeline),
@@ -335,4 +341,14 @@ function applyToProcess(
   if (action.kind !== 'promote' && action.kind !== 'wait-for') return;
   site.disk = { ...site.disk, names: action.waiting.names };
   reloadLater(world, site);
+}
+
+/** A standby reports its position as soon as it connects. Under the name for this timeline, WAL beyond its beginning would confirm commits. */
+function checkEarlyFollowers(world: DatabaseWorld, site: DatabaseSite, timeline: number): void {
+  for (const other of world.sites) {
+    const { host, name = '' } = other.process?.following ?? {};
+    if (host !== site.address || !name.endsWith(`_${String(timeline)}`)) continue;
+    world.ledger.noteEarlyFollower();
+    if (!hasRecord(site.disk.last, other.disk.last)) world.ledger.confuse(other);
+  }
 }

@@ -30,6 +30,7 @@ import {
   wakeKeeper,
   type KeeperState,
 } from './keeper-process.ts';
+import { endPause, pauseKeeper } from './demotion.ts';
 import { lostProcesses } from './lost-server.ts';
 import {
   HINTS,
@@ -147,11 +148,15 @@ export const promote: Action = async (resource, limitMs) => {
 };
 
 /** A server that cannot commit would not finish a checkpoint either. */
-async function endServer(resource: Resource, limitMs: number): Promise<void> {
+async function endServer(
+  resource: Resource,
+  limitMs: number,
+  isKeeperPaused = false,
+): Promise<void> {
   const state = readKeeperState(resource);
   // A keeper without a recent state most likely waits for the same disk.
   const isStalled = state?.condition === 'stalled' || state?.isOverdue === true;
-  await endKeeper(resource);
+  if (!isKeeperPaused) await endKeeper(resource);
   const lost = lostProcesses(resource);
   killAll(() => [...lost, ...lostProcesses(resource)]);
   if (resource.isPresent) await shutDown(resource, isStalled ? 0 : patience(limitMs));
@@ -159,9 +164,13 @@ async function endServer(resource: Resource, limitMs: number): Promise<void> {
 
 /** Returns as soon as the primary has ended, because another site waits for that. The keeper starts the standby. */
 export const demote: Action = async (resource, limitMs) => {
-  await endServer(resource, limitMs);
+  const endMs = performance.now() + limitMs;
+  const isKeeperPaused = await pauseKeeper(resource);
+  await endServer(resource, endMs - performance.now(), isKeeperPaused);
   setPhase(resource, 'standby');
-  startKeeper(resource);
+  endPause(resource);
+  if (isKeeperPaused && keeperOf(resource) !== null) wakeKeeper(resource);
+  else startKeeper(resource);
   return OCF.success;
 };
 

@@ -14,7 +14,7 @@ export const SUPERVISE = 'supervise';
 export const ROTATE_LOGS = 'rotate-logs';
 const END_MS = 1000;
 /** Each change of the user wakes every thread, so the keeper has few. */
-const NODE_OPTIONS = ['--max-semi-space-size=1', '--v8-pool-size=1'];
+const NODE_OPTIONS = ['--max-semi-space-size=1', '--v8-pool-size=1', '--no-parallel-scavenge'];
 /** A supervisor that has not renewed its heartbeat for this long is replaced. */
 const SUPERVISOR_VALID_S = 20;
 

@@ -94,7 +94,16 @@ export const absenceText = ({ pgdata, refusal }: Resource): string =>
 export type Phase = 'standby' | `promote ${number}` | 'promoted';
 
 type Note =
-  'phase' | 'keeper' | 'supervisor' | 'heartbeat' | 'lock' | 'server' | 'state' | 'score' | 'conf';
+  | 'phase'
+  | 'keeper'
+  | 'supervisor'
+  | 'heartbeat'
+  | 'lock'
+  | 'server'
+  | 'state'
+  | 'score'
+  | 'conf'
+  | 'demotion';
 
 export const runtimeFile = ({ runtime, id }: Place, note: Note): string =>
   join(runtime, `geobooth-postgres-${id}.${note}`);

@@ -1,4 +1,5 @@
 /** Describes the server for the daemon and for the other keepers. */
+import { offerIn } from './early-follow.ts';
 import { withDetails } from '../documents/details.ts';
 import type { KeeperNote } from '../documents/notes.ts';
 import type { DatabaseFacts, KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
@@ -27,6 +28,7 @@ export function noteOf(round: KeeperRound): KeeperNote {
     role: server?.role ?? 'stopped',
     ...replicationIn(round),
     ...walIn(round),
+    ...offerIn(round),
     ...recordsIn(round),
     hasFullVolume: hasFullVolume(round),
     ...transferIn(round),

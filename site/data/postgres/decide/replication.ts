@@ -167,9 +167,7 @@ function isWorthWaitingFor(round: KeeperRound, site: Site): boolean {
   if (isBetterOff(round, site)) return true;
   if (server?.session === null)
     return !isLockedOut(round) || (setup.maxLagBytes === null && note?.isStreaming === true);
-  const isExpected = isAlive && lastedMs(round, 'primary') < CONNECT_MS;
-  round.isEager ||= isExpected;
-  return isExpected;
+  return isAlive && lastedMs(round, 'primary') < CONNECT_MS;
 }
 
 /** The mark would bar a site that can commit, and has every acknowledged commit. */

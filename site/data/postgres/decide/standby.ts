@@ -1,5 +1,6 @@
 /** The work of the keeper at a standby: it follows the holder of the ticket, after a rewind or a new copy if it needs one. */
 import { hasKeptUnarchivedWal } from './archive.ts';
+import { isAheadOfMove } from './early-follow.ts';
 import type { Data, DataFault, KeeperFacts, RunningServer } from './facts.ts';
 import { type Upstream } from './actions.ts';
 import { standbyName } from './names.ts';
@@ -20,7 +21,8 @@ export function keepStandby(round: KeeperRound, data: Data): void {
   if (memory.running.main !== undefined) return;
   if (server === null) return isResting(round, data) ? undefined : startStandby(round);
   if (round.needsHigherLimits) return void begin(round, { kind: 'stop' });
-  if (ring === null || ring.holder === null || ring.holder === ring.self) return;
+  if (ring === null || isAheadOfMove(round, ring, data)) return;
+  if (ring.holder === null || ring.holder === ring.self) return;
   if (!isFollowing(round, ring, server)) {
     const upstream = seekPrimary(round, ring, ring.holder);
     return upstream === null ? undefined : join(round, ring, data, upstream);
@@ -73,7 +75,10 @@ function seekPrimary(
   const { outcomes, server } = round;
   const { upstream } =
     outcomes.find(({ action }) => action.kind === 'ask-primary' && action.site === address) ?? {};
-  const isEager = lastedMs(round, 'adrift') < EAGER_MS && !ring.self.isBehind;
+  const adriftMs = lastedMs(round, 'adrift');
+  // The target of a move expects the primary to stop.
+  if (ring.move?.to === ring.self.address && adriftMs < ASK_EVERY_MS.calm) return upstream ?? null;
+  const isEager = adriftMs < EAGER_MS && !ring.self.isBehind;
   round.isEager ||= isEager;
   if (upstream !== undefined) return upstream;
   const hosts = [...new Set([note?.host ?? address, address])];
@@ -122,6 +127,9 @@ function follow(
   const following = { host, name: standbyName(self, timeline) };
   const isSameLeader =
     memory.leader?.site === holder.address && memory.leader.timeline === timeline;
+  // After a move that has failed, the standby may still stream from its target, under the name for this timeline.
+  if (!isSameLeader && server.following?.name === following.name && server.following.host !== host)
+    return void begin(round, { kind: 'follow', following });
   if (!isSameLeader) memory.leader = { site: holder.address, timeline, lsn: theirs.end };
   if (server.following?.name !== following.name) {
     // A standby cannot leave the timeline that it heads for, except for a later part of it. A start forgets that target.

@@ -87,7 +87,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     role: reachedRole(round),
     holdFor: round.holdFor,
     refusal,
-    pauseMs: PAUSE_MS[round.isEager ? 'eager' : isIdle(round, before) ? 'idle' : 'busy'],
+    pauseMs: PAUSE_MS[paceOf(round, before)],
   };
 }
 
@@ -111,6 +111,12 @@ export const needsExactWal = ({
   intent !== 'standby' ||
   ring?.holder?.note?.question !== undefined ||
   outcomes.some(({ upstream }) => upstream !== undefined);
+
+/** The end of an action ends the pause, and frequent steps would only take the processor from that action. */
+function paceOf(round: KeeperRound, before: Readonly<KeeperMemory>): keyof typeof PAUSE_MS {
+  if (round.isEager) return round.memory.running.main === undefined ? 'eager' : 'busy';
+  return isIdle(round, before) ? 'idle' : 'busy';
+}
 
 /** Clients that have written lately are likely to write again, and would wait for a lost standby. */
 const QUIET_MS = 10_000;

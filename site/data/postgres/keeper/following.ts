@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { type Resource } from '../agent/resource.ts';
-import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
+import { asOwner, readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import {
   connectionFields,
   connectionText,
@@ -91,8 +91,8 @@ export async function changeFollowing(
     writeSettings(resource, {
       primary_conninfo: following === null ? '' : connectionText(fieldsFor(resource, following)),
     });
-  else writeService(resource, following);
-  const clients = processesTitled(resource, /: (?:walreceiver|slotsync worker)/);
+  else asOwner(resource.owner, () => writeService(resource, following));
+  const clients = processesTitled(resource, /: (?:walreceiver|slotsync worker)/, pid);
   for (const one of clients) signal(one, 'SIGTERM');
   if (
     !(await waitFor(
@@ -104,5 +104,5 @@ export async function changeFollowing(
     throw new PostgresFailure('the standby does not disconnect from its former primary');
   // This ends the pause before the next attempt to connect.
   if (following !== null)
-    for (const one of processesTitled(resource, /: startup/)) signal(one, 'SIGHUP');
+    for (const one of processesTitled(resource, /: startup/, pid)) signal(one, 'SIGHUP');
 }

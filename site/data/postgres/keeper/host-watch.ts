@@ -187,7 +187,10 @@ function checkIfDue(watch: HostWatch, target: InspectionTarget, connection: SqlC
   const move =
     seen.ring?.move?.to === seen.ring?.self.address ? (seen.ring?.move?.id ?? null) : null;
   const isForMove = move !== null && move !== watch.checkedFor;
-  const isDue = isForMove || performance.now() - run.checkedMs >= pauseMsOf(watch, target);
+  // A regular check would compete with the move, for which clients wait.
+  const isDue = seen.ring?.move
+    ? isForMove
+    : performance.now() - run.checkedMs >= pauseMsOf(watch, target);
   // A check repairs pg_hba.conf, and the server of a stopped resource may have been handed back to its owner.
   if (watch.isBusy || !['standby', 'primary'].includes(seen.intent) || !isDue) return;
   watch.isBusy = true;

@@ -32,6 +32,7 @@ const Catalog = Type.Object({
   fileErrors: texts,
   ruleErrors: texts,
   settings: Type.Record(text, text),
+  forStart: Type.Record(text, text),
   clientRules: texts,
   pendingRestart: texts,
   limits: Type.Array(Type.Object({ name: text, running: Type.Number(), wanted: Type.Number() })),
@@ -63,6 +64,9 @@ select split_part(current_setting('server_version'), ' ', 1) "version",
   array(select format('line %s of pg_hba.conf: %s', line_number, error) from rules where error is not null and type is null) "ruleErrors",
   (select coalesce(json_object_agg("key", case when applied and source = 'configuration file' and vartype <> 'string' then current_setting(name) else "value" end), '{}')
     from files left join settings using ("key") where "value" is distinct from boot_val) settings,
+  (select json_object_agg(name, case name when 'listen_addresses' then coalesce("value", boot_val) else setting end)
+    from settings left join files using ("key") where name = 'listen_addresses'
+      or source <> 'command line' and name in ('unix_socket_directories', 'wal_level', ${limitNames.map(sqlText).join()})) "forStart",
   array(select concat_ws(' ', type, array_to_string(database, ','), array_to_string(user_name, ','), address, netmask, auth_method)
     from rules where database <> '{replication}' and (user_name <> '{${ROLE}}' or auth_method not in ('reject', 'scram-sha-256') or type = 'host' and auth_method <> 'reject')) "clientRules",
   array(select name from settings where pending_restart and source <> 'command line') "pendingRestart",
@@ -124,6 +128,8 @@ async function hasUnloggedTables({ owner, pgdata }: Server): Promise<boolean> {
 
 export interface Inspected extends Inspection {
   readonly commands: ArchiveCommands | null;
+  /** What the files say of the settings that a start asks for, unless a restart is pending. */
+  readonly forStart: Readonly<Record<string, string>>;
   /** The limits with which the server runs. */
   readonly limits: Readonly<Record<string, number>>;
 }
@@ -159,11 +165,14 @@ function unloggedWatch(server: Server): (target: InspectionTarget) => Promise<bo
   };
 }
 
-export function inspector(server: Server): (target: InspectionTarget) => Promise<Inspected> {
+/** `known`: an inspection whose verdict on the configuration files still holds. */
+export function inspector(
+  server: Server,
+): (target: InspectionTarget, known: Inspected | null) => Promise<Inspected> {
   const hasUnlogged = unloggedWatch(server);
   let checked: readonly [errors: string, verdict: string | null] = ['', null];
   let commands: ArchiveCommands | null = null;
-  return async (target) => {
+  return async (target, known) => {
     const { connection } = target;
     const catalog = connection && (await rowOf(connection, Catalog, CATALOG));
     const common = {
@@ -171,10 +180,12 @@ export function inspector(server: Server): (target: InspectionTarget) => Promise
       checkpointTimeline: readControl(server).timeline,
     };
     if (catalog === null) {
-      const [configError, found] = await Promise.all([
-        errorInConfiguration(server),
-        configuredCommands(server).catch(() => commands),
-      ]);
+      const [configError, found] = known
+        ? [known.configError, known.commands]
+        : await Promise.all([
+            errorInConfiguration(server),
+            configuredCommands(server).catch(() => commands),
+          ]);
       commands = found;
       const archive = commands && archiveFacts(server, target, commands, '');
       return { ...common, ...withoutSession, configError, commands, archive };
@@ -194,6 +205,7 @@ export function inspector(server: Server): (target: InspectionTarget) => Promise
       commands,
       configError: checked[1] ?? ruleErrors[0] ?? null,
       unsynced: catalog.unsynced,
+      forStart: catalog.forStart,
       ignoresReloads: !fileErrors.every(isHarmless),
       configuration: configurationOf(catalog),
       pendingRestart: await pendingRestartOf(server, catalog, target),
@@ -212,6 +224,7 @@ const withoutSession = {
   slots: [],
   syncsSlots: false,
   limits: {},
+  forStart: {},
 } as const;
 
 async function pendingRestartOf(

@@ -10,12 +10,16 @@ import { keeperLog } from '../server/server.ts';
 /** Of the lines that wait for the disk, the oldest are dropped beyond this number. */
 const WAITING_MAX = 200;
 const RETRY_MS = 5000;
+const GATHER_MS = 1000;
+
+/** `mayWait`: the line is written up to a second later, because starting the writer now would delay a failover or a move. */
+export type KeeperLog = (text: string, mayWait?: boolean) => void;
 
 /** Returns a function that appends a line and flushes it, without waiting for that. */
 export function openLog(
   resource: Pick<Resource, 'owner' | 'pgdata'>,
   retryMs = RETRY_MS,
-): (text: string) => void {
+): KeeperLog {
   let recent: readonly string[] = [];
   let waiting: readonly string[] = [];
   let [isBusy, dropped] = [false, 0];
@@ -36,11 +40,13 @@ export function openLog(
     });
   };
   process.on('exit', write);
-  return (text) => {
+  const writeIfFree = (): void => (isBusy ? undefined : write());
+  return (text, mayWait = false) => {
     if (recent.includes(text)) return;
     recent = [...recent.slice(-1), text];
     enqueue([...waiting, lineOf(text)]);
-    if (!isBusy) write();
+    if (mayWait) setTimeout(writeIfFree, GATHER_MS).unref();
+    else writeIfFree();
   };
 }
 

@@ -26,6 +26,8 @@ import { keepLogsSmall, openLog } from './log.ts';
 import { keeperMail } from './mail.ts';
 import { observeServer, watchServer, type Observed, type Watched } from './observe.ts';
 import { protectFromOomKiller } from './oom-policy.ts';
+import { demotionOf } from '../agent/demotion.ts';
+import { pauseForDemotion } from './pause-for-demotion.ts';
 import { performAction, type KeeperParts } from './perform.ts';
 import { retire, retirementCheck } from './retirement.ts';
 import { linkToRing } from './ring-link.ts';
@@ -105,6 +107,15 @@ function stateOf(
   };
 }
 
+const AWAITED_BY_CLIENTS: ReadonlySet<KeeperAction['kind']> = new Set([
+  'start',
+  'follow',
+  'find-timeline',
+  'change-record',
+  'promote',
+  'wait-for',
+]);
+
 function startAction(
   place: KeeperParts,
   action: KeeperAction,
@@ -124,6 +135,7 @@ function startAction(
   if (!isQuiet)
     place.say(
       `${does} ${JSON.stringify(details, (key, value: unknown) => (key === 'branches' ? undefined : value))}`,
+      AWAITED_BY_CLIENTS.has(kind),
     );
   performAction(place, action, data).then(
     (result) => done({ action, ...result }),
@@ -220,7 +232,7 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
       { ...step.note, ...kept.note, poolers: poolers.record, access: accessNote },
     );
     const findings = [...obstacles, ...warnings];
-    for (const { code, message } of findings) if (!codes.includes(code)) say(message);
+    for (const { code, message } of findings) if (!codes.includes(code)) say(message, true);
     codes = findings.map(({ code }) => code).join();
     const state = stateOf(watched, step, observed);
     if (JSON.stringify(state) !== written.text || nowMs - written.atMs >= HEARTBEAT_MS) {
@@ -271,11 +283,16 @@ function keepSupervisor(resource: Resource, version: string, say: KeeperParts['s
 const isWanted = (resource: Resource): boolean =>
   readRuntimeFile(resource, 'keeper') === String(process.pid);
 
-const isIdle = ({ role, memory }: KeeperStep): boolean =>
-  role !== null &&
-  memory.order === null &&
-  memory.promotion === null &&
-  !Object.values(memory.running).some(Boolean);
+const isIdle = (step: KeeperStep | undefined): boolean =>
+  step !== undefined &&
+  step.role !== null &&
+  step.memory.order === null &&
+  step.memory.promotion === null &&
+  !Object.values(step.memory.running).some(Boolean);
+
+/** News can wait for the end of that action, or for the next regular step. A step in between would only slow the action down. */
+const isChangingRole = (step: KeeperStep | undefined): boolean =>
+  ['start', 'promote'].includes(step?.memory.running.main?.kind ?? '');
 
 /** Ends if the data directory or this program is replaced. The supervisor then starts a new keeper. */
 async function keep(resource: Resource): Promise<void> {
@@ -294,29 +311,33 @@ async function keep(resource: Resource): Promise<void> {
   const isReplaced = (): boolean => ![program, ''].includes(installed());
   keepSupervisor(resource, [data, program].join(), say);
   keepLogsSmall(resource);
-  const link = linkToRing(resource, wake, say);
+  let last: KeeperStep | undefined;
+  const link = linkToRing(resource, () => (isChangingRole(last) ? undefined : wake()), say);
   await link.refresh();
   const watched = watchServer(resource, wake);
   const access = newAccessControl(watched, say);
-  const step = stepper(
-    {
-      watched,
-      access,
-      link,
-      say,
-      poolers: newPoolerControl(resource, wake, say),
-      secrets: newSecretControl(resource, wake, say),
-      askPrimary: upstreamAsker(resource),
-    },
-    await watchHost(resource, wake, say, () => checkPolicy(access)),
-  );
+  const parts: KeeperParts = {
+    watched,
+    access,
+    link,
+    say,
+    poolers: newPoolerControl(resource, wake, say),
+    secrets: newSecretControl(resource, wake, say),
+    askPrimary: upstreamAsker(resource),
+  };
+  const observeHost = await watchHost(resource, wake, say, () => checkPolicy(access));
+  let step = stepper(parts, observeHost);
   while (identityOfFile(resource.pgdata) === data && isWanted(resource)) {
     if (hasNoWork()) return retire(resource);
-    const last = await step().catch(
+    if (await pauseForDemotion(parts, { isIdle: isIdle(last), observeHost, sleep }))
+      step = stepper(parts, observeHost);
+    // News that arrives during the step must end the next pause.
+    last = undefined;
+    last = await step().catch(
       (thrown: unknown) => void say(`cannot observe the server: ${reasonOf(thrown)}`),
     );
-    if (last !== undefined && isIdle(last) && isReplaced() && intentOf(resource) !== 'promote')
-      return;
+    if (isIdle(last) && demotionOf(resource) !== null) wake();
+    if (isIdle(last) && isReplaced() && intentOf(resource) !== 'promote') return;
     await sleep(last?.pauseMs ?? RETRY_MS);
   }
 }

@@ -15,7 +15,7 @@ import {
   STANDBY_SIGNAL,
   type Postmaster,
 } from '../server/server.ts';
-import type { KeeperFacts, RunningServer } from '../decide/facts.ts';
+import type { Data, DataFault, KeeperFacts, RunningServer } from '../decide/facts.ts';
 import { lostProcesses } from '../agent/lost-server.ts';
 import { type Resource, absenceText } from '../agent/resource.ts';
 import type { ArchiveCommands } from './archive.ts';
@@ -55,6 +55,8 @@ export interface Watched {
   target: InspectionTarget | null;
   inspected: Inspected | null;
   inspectedMs: number;
+  /** The last inspection of the primary that a move has stopped. */
+  beforeDemotion: { readonly inspected: Inspected; readonly atMs: number } | null;
   inspecting: Promise<void> | null;
   /** Why the last inspection has failed. */
   inspectionFailure: string | null;
@@ -77,6 +79,7 @@ export const watchServer = (resource: Resource, wake: () => void): Watched => ({
   target: null,
   inspected: null,
   inspectedMs: -Infinity,
+  beforeDemotion: null,
   inspecting: null,
   inspectionFailure: null,
   commands: null,
@@ -109,11 +112,7 @@ export async function observeServer(watched: Watched, wish: ObserveWish): Promis
     return { ...nothing, data: { fault: 'missing', detail: absenceText(resource) } };
   const postmaster = postmasterOf(resource);
   const activity = await session.activity(postmaster);
-  if (postmaster !== null) {
-    const observed = await observeData(watched, wish, postmaster, activity);
-    const unusable = unusableData(resource);
-    return unusable?.fault === 'damaged' ? { ...observed, data: unusable } : observed;
-  }
+  if (postmaster !== null) return observeData(watched, wish, postmaster, activity);
   const fault = faultOfData(resource);
   if (fault !== null) return { ...nothing, data: fault };
   return observeData(watched, wish, null, null).catch((thrown: unknown) => ({
@@ -132,17 +131,9 @@ async function observeData(
   postmaster: Postmaster | null,
   answer: Activity | null,
 ): Promise<Observed> {
-  const { resource } = watched;
-  const [control, isStandby] = asOwner(
-    resource.owner,
-    () => [readControl(resource), hasFile(resource, STANDBY_SIGNAL)] as const,
-  );
-  const activity = answer?.isStandby === isStandby ? answer : null;
   const pid = postmaster?.pid ?? null;
-  const details = await detailsFor(watched, JSON.stringify([pid ?? control, isStandby]));
-  const data = asOwner(resource.owner, () =>
-    watched.readData({ control, details, pid, ...positionsIn(watched, activity, wish) }),
-  );
+  const files = await readFiles(watched, wish, pid, answer);
+  const { control, isStandby, activity, details, data, unusable, following } = files;
   watched.target = {
     details,
     pid,
@@ -157,11 +148,12 @@ async function observeData(
     postmaster &&
     serverFacts(watched, watched.target, activity, {
       isOpen,
+      following,
       isInCrashRecovery: control.state === 'in crash recovery',
       ...(isChanging ? { progress: watched.progress(postmaster.pid) } : {}),
     });
   return {
-    data,
+    data: unusable?.fault === 'damaged' ? unusable : data,
     server,
     needsHigherLimits: isStandby && (await lacksLimits(watched, pid, activity)),
     ...watched.probe.observe(postmaster !== null, isStandby ? null : watched.target.connection),
@@ -186,7 +178,11 @@ async function lacksLimits(
   activity: Activity | null,
 ): Promise<boolean> {
   const limits =
-    pid === null ? started?.limits : activity?.isPaused === true ? inspected?.limits : undefined;
+    pid === null
+      ? started?.details.limits
+      : activity?.isPaused === true
+        ? inspected?.limits
+        : undefined;
   return limits !== undefined && isAbove(await controlDetails(resource), limits);
 }
 
@@ -214,13 +210,74 @@ function positionsIn(
   };
 }
 
-async function detailsFor(watched: Watched, subject: string): Promise<ControlDetails> {
-  if (watched.target !== null && subject === watched.subject) return watched.target.details;
-  const details = await controlDetails(watched.resource);
-  [watched.subject, watched.inspected, watched.inspectedMs] = [subject, null, performance.now()];
-  // This notes the new server, so that a stop finds it without its data directory.
-  lostProcesses(watched.resource);
-  return details;
+interface ServerFiles {
+  readonly control: ControlFile;
+  readonly isStandby: boolean;
+  /** null also if the role has changed since the server answered. */
+  readonly activity: Activity | null;
+  readonly details: ControlDetails;
+  readonly data: Data;
+  readonly unusable: DataFault | null;
+  readonly following: RunningServer['following'];
+}
+
+/** A change of the user waits for every thread, so most steps read all files with one change. */
+async function readFiles(
+  watched: Watched,
+  wish: ObserveWish,
+  pid: number | null,
+  answer: Activity | null,
+): Promise<ServerFiles> {
+  const { resource } = watched;
+  const isOld = pid !== null && isStartedByOldRelease(pid);
+  const { subject, known, readRest } = asOwner(resource.owner, () => {
+    const [control, isStandby] = [readControl(resource), hasFile(resource, STANDBY_SIGNAL)];
+    const activity = answer?.isStandby === isStandby ? answer : null;
+    const read = (details: ControlDetails): ServerFiles => ({
+      control,
+      isStandby,
+      activity,
+      details,
+      data: watched.readData({ control, details, pid, ...positionsIn(watched, activity, wish) }),
+      unusable: unusableData(resource),
+      following: isStandby && pid !== null ? followingOf(resource, isOld) : null,
+    });
+    const present = JSON.stringify([pid ?? control, isStandby]);
+    const details = knownDetails(watched, pid, present);
+    return { subject: present, known: details && read(details), readRest: read };
+  });
+  const details = known?.details ?? (await controlDetails(resource));
+  const files = known ?? asOwner(resource.owner, () => readRest(details));
+  if (subject !== watched.subject) {
+    [watched.subject, watched.inspected, watched.inspectedMs] = [subject, null, performance.now()];
+    // This notes the new server, so that a stop finds it without its data directory.
+    if (pid !== watched.target?.pid) lostProcesses(resource);
+  }
+  return files;
+}
+
+/** The details of a running server are those of its start. null: pg_controldata has to show them. */
+function knownDetails(
+  watched: Watched,
+  pid: number | null,
+  subject: string,
+): ControlDetails | null {
+  const { target, started } = watched;
+  if (target !== null && (subject === watched.subject || (pid !== null && pid === target.pid)))
+    return target.details;
+  return started?.pid === pid ? started.details : null;
+}
+
+/** A standby starts within this time after the demotion of a move, unless the shutdown was slow. */
+const UNCHANGED_MS = 3000;
+
+/** The configuration files, if the primary has just read them and found them equal to its own settings. Reading them again takes ten programs. */
+export function knownConfiguration({ beforeDemotion }: Watched): Inspected | null {
+  if (beforeDemotion === null || performance.now() - beforeDemotion.atMs > UNCHANGED_MS)
+    return null;
+  const { inspected } = beforeDemotion;
+  const { configError, ignoresReloads, pendingRestart } = inspected;
+  return configError === null && !ignoresReloads && pendingRestart.length === 0 ? inspected : null;
 }
 
 /** Only a stopped server is worth waiting for, because no commit depends on the next step then. */
@@ -250,7 +307,7 @@ export async function inspectNow(watched: Watched): Promise<void> {
     if (subject === watched.subject) watched.inspected = inspected;
   };
   watched.inspecting = watched
-    .inspect(target)
+    .inspect(target, knownConfiguration(watched))
     .then(
       keep,
       (thrown: unknown) =>
@@ -268,17 +325,15 @@ function serverFacts(
   { resource, session }: Watched,
   { pid: known, isStandby, details }: InspectionTarget,
   activity: Activity | null,
-  progress: Pick<RunningServer, 'isOpen' | 'isInCrashRecovery' | 'progress'>,
+  progress: Pick<RunningServer, 'isOpen' | 'following' | 'isInCrashRecovery' | 'progress'>,
 ): RunningServer {
   const pid = known ?? 0;
-  const isOld = isStartedByOldRelease(pid);
   return {
     role: isStandby ? 'standby' : 'primary',
     ...progress,
     usesSlot: isStartedWithSlot(pid),
-    following: isStandby ? followingOf(resource, isOld) : null,
     isStreaming:
-      activity?.isStreaming ?? processesTitled(resource, /: walreceiver streaming/).length > 0,
+      activity?.isStreaming ?? processesTitled(resource, /: walreceiver streaming/, pid).length > 0,
     login: session.login(),
     session: activity && {
       ...activity,

@@ -20,8 +20,9 @@ import {
 } from './archive.ts';
 import { connectLocally, type SqlConnection } from '../server/connection.ts';
 import { changeFollowing } from './following.ts';
+import type { KeeperLog } from './log.ts';
 import { copyAgain } from './new-copy.ts';
-import { inspectNow, type Watched } from './observe.ts';
+import { inspectNow, knownConfiguration, type Watched } from './observe.ts';
 import { promoteServer } from './promote.ts';
 import { rewindData } from './rewind.ts';
 import type { RingLink } from './ring-link.ts';
@@ -42,7 +43,7 @@ export interface KeeperParts {
   readonly secrets: SecretControl;
   readonly access: AccessControl;
   readonly askPrimary: ReturnType<typeof upstreamAsker>;
-  readonly say: (text: string) => void;
+  readonly say: KeeperLog;
 }
 
 /** The cluster does not know of a stop by the keeper, so nothing limits it but this. */
@@ -108,7 +109,10 @@ async function changeRole(
     });
   if (action.kind === 'start') {
     await watched.probe.beforeStart();
-    watched.started = await startServer(resource, data, action, watched.wake);
+    const known = knownConfiguration(watched);
+    const details = await (known === null ? controlDetails(resource) : detailsOf(watched));
+    const server = { ...resource, knownSettings: known?.forStart };
+    watched.started = await startServer(server, { data, details }, action, watched.wake);
   } else if (action.kind === 'stop') await shutDown(resource, SHUTDOWN_MS);
   else if (action.kind === 'follow') await changeFollowing(resource, action.following);
   else if (action.kind === 'promote')

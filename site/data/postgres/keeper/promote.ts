@@ -2,9 +2,10 @@
 import { closeSync } from 'node:fs';
 import { join } from 'node:path';
 import { readControl, type ControlDetails } from '../server/control-file.ts';
-import { openAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
-import { writeSettings } from '../server/replication-settings.ts';
+import { asOwner, openAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
+import { storeSettings } from '../server/replication-settings.ts';
 import {
+  hasEnded,
   hasFile,
   postmasterOf,
   signal,
@@ -63,21 +64,30 @@ export async function promoteServer(
       'ready',
     );
   }
-  noteOwnTimeline(server, data, timeline);
-  writeSettings(server, waitingSettings(waiting, isStartedWithSlot(pid)));
+  const settings = waitingSettings(waiting, isStartedWithSlot(pid));
+  asOwner(owner, () => {
+    noteOwnTimeline(server, data, timeline);
+    storeSettings(server, settings);
+  });
+  signal(pid, 'SIGHUP');
   closeSync(openAsOwner(owner, join(pgdata, 'promote'), 'w'));
-  const isRunning = (): boolean => postmasterOf(server)?.pid === pid;
+  const startups = (): readonly number[] => processesTitled(server, /: startup/, pid);
+  const isPromoted = (): boolean =>
+    !hasFile(server, STANDBY_SIGNAL) && readControl(server).state === 'in production';
+  // The process of the recovery ends with the promotion. Watching it is much cheaper than reading files as their owner.
   const isOver = (): boolean =>
-    !isRunning() ||
-    (!hasFile(server, STANDBY_SIGNAL) && readControl(server).state === 'in production');
+    hasEnded(pid) || (startups().length === 0 && asOwner(owner, isPromoted));
   // A server that has only just started may miss the signal. After the request, the recovery may sleep once more for
   // `wal_retrieve_retry_interval`, and only a signal to its own process ends that.
   do {
     signal(pid, 'SIGUSR1');
-    for (const startup of processesTitled(server, /: startup/)) signal(startup, 'SIGHUP');
+    for (const startup of startups()) signal(startup, 'SIGHUP');
   } while (!(await waitFor(isOver, SIGNAL_EVERY_MS, 5)));
   // The next step decides about a server that has ended, which may only need higher limits.
-  if (isRunning() && !hasFile(server, `pg_wal/${historyFile(timeline)}`))
-    throw new PostgresFailure(`the server was not promoted to timeline ${String(timeline)}`);
-  if (isRunning() && action.isLossless === true) noteLosslessTimeline(server, timeline);
+  if (hasEnded(pid)) return;
+  asOwner(owner, () => {
+    if (!hasFile(server, `pg_wal/${historyFile(timeline)}`))
+      throw new PostgresFailure(`the server was not promoted to timeline ${String(timeline)}`);
+    if (action.isLossless === true) noteLosslessTimeline(server, timeline);
+  });
 }

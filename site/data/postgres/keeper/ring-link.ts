@@ -61,7 +61,7 @@ export function linkToRing(
       say(reasonOf(thrown));
     }
     if (number < accepted) return;
-    const isNews = next?.version !== view?.version;
+    const isNews = newsIn(next) !== newsIn(view);
     [accepted, view] = [number, next];
     if (number === sent)
       timer = setTimeout(
@@ -90,6 +90,19 @@ export function linkToRing(
     },
   };
 }
+
+/** The daemon returns each note of this keeper, which needs no further step. */
+const newsIn = (view: KeeperView | null): string =>
+  JSON.stringify(
+    view && {
+      ...view,
+      version: undefined,
+      stopsInMs: undefined,
+      sites: view.sites.map((site, index) =>
+        view.copies.sites[index]?.isSelf === true ? { ...site, note: undefined } : site,
+      ),
+    },
+  );
 
 async function askerOf({ ring: name, ticket }: Resource): Promise<CopyAsker> {
   const ring = await resolveHere({

@@ -136,7 +136,7 @@ export function localSession(server: Server, onNews: () => void): LocalSession {
     askedMs = performance.now();
     return orNullAfter(
       ANSWER_MS,
-      rowOf(open, Activity, ACTIVITY)
+      rowOf(open, Activity, ACTIVITY, 'activity')
         .catch(() => null)
         .finally(() => (askedMs = Infinity)),
     );

@@ -24,7 +24,7 @@ import { spawnAsOwner } from '../server/programs.ts';
 import {
   setOwnLines,
   settingLine,
-  writeSettings,
+  storeSettings,
   type SettingChanges,
 } from '../server/replication-settings.ts';
 import {
@@ -71,44 +71,45 @@ export const waitingSettings = ({ names, slots }: Waiting, usesSlot: boolean): S
 });
 
 export interface StartedServer {
-  /** The limits that its WAL needed at the start. */
-  readonly limits: ControlDetails['limits'];
+  readonly pid: number | undefined;
+  /** As they were at the start. */
+  readonly details: ControlDetails;
   /** What it has logged since then about its end. */
   readonly complaint: () => string;
 }
 
 const LEFTOVERS_MS = 5000;
+/** For this long, only the titles of its processes are checked, which needs no change of the user. */
+const USUAL_START_MS = 500;
 
 /** Resolves when the server has begun its recovery. Throws if it has ended before that. */
 export async function startServer(
   resource: Resource,
-  data: Data,
+  { data, details }: { readonly data: Data; readonly details: ControlDetails },
   { waiting, slot }: Extract<KeeperAction, { kind: 'start' }>,
   onExit: () => void,
 ): Promise<StartedServer> {
   const { owner, pgdata } = resource;
-  const [details, settings, usesSlot] = await Promise.all([
-    controlDetails(resource),
-    fixedSettings(resource),
-    canSyncSlots(resource),
-  ]);
+  const [settings, usesSlot] = await Promise.all([fixedSettings(resource), canSyncSlots(resource)]);
   const limits = waiting === null ? await raisedLimits(resource, details) : [];
-  makeAsOwner(owner, ownFolder(resource));
-  if (waiting === null && !hasFile(resource, STANDBY_SIGNAL))
-    writeAsOwner(owner, join(pgdata, STANDBY_SIGNAL), '');
-  if (waiting !== null) noteOwnTimeline(resource, data, latestTimeline(data.wal).timeline);
-  writeSettings(resource, {
-    ...waitingSettings(waiting ?? { names: NO_STANDBY, slots: '' }, usesSlot),
-    primary_conninfo: null,
-    primary_slot_name: null,
-    ...(usesSlot ? {} : { sync_replication_slots: null }),
+  asOwner(owner, () => {
+    makeAsOwner(owner, ownFolder(resource));
+    if (waiting === null && !hasFile(resource, STANDBY_SIGNAL))
+      writeAsOwner(owner, join(pgdata, STANDBY_SIGNAL), '');
+    if (waiting !== null) noteOwnTimeline(resource, data, latestTimeline(data.wal).timeline);
+    storeSettings(resource, {
+      ...waitingSettings(waiting ?? { names: NO_STANDBY, slots: '' }, usesSlot),
+      primary_conninfo: null,
+      primary_slot_name: null,
+      ...(usesSlot ? {} : { sync_replication_slots: null }),
+    });
+    writeService(resource, null);
+    hideLaterHistoryFiles(
+      resource,
+      Math.max(latestTimeline(data.wal).timeline, details.neededTimeline),
+    );
   });
-  writeService(resource, null);
   addIncludes(resource);
-  hideLaterHistoryFiles(
-    resource,
-    Math.max(latestTimeline(data.wal).timeline, details.neededTimeline),
-  );
   await waitFor(() => processesOf(resource).length === 0, LEFTOVERS_MS);
   await removeStaleLocks(resource);
   restrictDataDirectory(resource);
@@ -129,18 +130,19 @@ export async function startServer(
     .unref();
   const hasEnded = (): boolean =>
     child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
+  const slowAtMs = performance.now() + USUAL_START_MS;
   await waitFor(
     () =>
       hasEnded() ||
-      postmasterOf(resource)?.isReady === true ||
-      processesTitled(resource, /: startup/).length > 0,
+      processesTitled(resource, /: (?:startup|walwriter)/, child.pid).length > 0 ||
+      (performance.now() >= slowAtMs && postmasterOf(resource)?.isReady === true),
     Infinity,
     10,
   );
   const complaint = (): string => complaintSince(resource, logStart);
   if (hasEnded() && !isAbove(await controlDetails(resource), details.limits))
     throw new PostgresFailure(`the server does not start: ${complaint()}`);
-  return { limits: details.limits, complaint };
+  return { pid: child.pid, details, complaint };
 }
 
 function spawnServer(resource: Resource, options: readonly string[], log: number): ChildProcess {

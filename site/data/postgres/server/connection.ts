@@ -17,8 +17,8 @@ import { logIn, preferringTls, tlsOptions, type Proof } from './login.ts';
 export type TextRows = readonly (readonly string[])[];
 
 export interface SqlConnection {
-  /** Returns the first value of the first row. Statements run one after the other. */
-  readonly run: (text: string) => Promise<unknown>;
+  /** Returns the first value of the first row. Statements run one after the other. One with a `name` is planned only once. */
+  readonly run: (text: string, name?: string) => Promise<unknown>;
   /** Returns the rows of a single statement, with each value as the server prints it; NULL is empty. */
   readonly rows: (text: string) => Promise<TextRows>;
   /** Replaces the former listener. */
@@ -86,8 +86,14 @@ async function open(login: Login, owner: FileOwner, proof: Proof): Promise<SqlCo
     queue = answer.catch(() => undefined);
     return answer;
   };
-  const run = (text: string): Promise<unknown> =>
-    inTurn(async () => (await client.query<unknown[]>({ text, rowMode: 'array' })).rows[0]?.[0]);
+  const run: SqlConnection['run'] = (text, name) => {
+    // A connection for replication has no prepared statements.
+    const named = name === undefined || login.replication !== undefined ? {} : { name };
+    return inTurn(
+      async () =>
+        (await client.query<unknown[]>({ text, rowMode: 'array', ...named })).rows[0]?.[0],
+    );
+  };
   const rows = (text: string): Promise<TextRows> =>
     inTurn(async () => {
       const answer = await client.query<(string | null)[]>({
@@ -113,8 +119,9 @@ export async function rowOf<Schema extends TSchema>(
   connection: SqlConnection,
   schema: Schema,
   query: string,
+  name?: string,
 ): Promise<Static<Schema> | null> {
-  const row = await connection.run(`select to_json(answer) from (${query}) answer`);
+  const row = await connection.run(`select to_json(answer) from (${query}) answer`, name);
   if (row === undefined) return null;
   if (Check(schema, row)) return row;
   throw new PostgresFailure('the server has given an answer of an unexpected form');

@@ -1,6 +1,6 @@
 /** The settings that geobooth changes in postgresql.auto.conf, and the account with which the sites replicate. */
 import { join } from 'node:path';
-import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
+import { asOwner, readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { ownFolder, postmasterOf, quoted, signal, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
 import { editAsOwner } from './edit-configuration.ts';
@@ -65,9 +65,14 @@ export function changedAutoConf(server: Server, changes: SettingChanges): string
 
 /** Unlike ALTER SYSTEM, this needs no connection and cannot be forbidden. A running server reads the change a moment later. */
 export function writeSettings(server: Server, changes: SettingChanges): void {
-  writeAsOwner(server.owner, join(server.pgdata, AUTO_CONF), changedAutoConf(server, changes));
+  storeSettings(server, changes);
   reloadServer(server);
 }
+
+export const storeSettings = (server: Server, changes: SettingChanges): void =>
+  asOwner(server.owner, () =>
+    writeAsOwner(server.owner, join(server.pgdata, AUTO_CONF), changedAutoConf(server, changes)),
+  );
 
 export function reloadServer(server: Server): void {
   const { pid } = postmasterOf(server) ?? {};

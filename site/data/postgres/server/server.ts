@@ -15,6 +15,8 @@ export interface Server {
   /** postgresql.conf, which Debian keeps outside of the data directory. */
   readonly config: string;
   readonly owner: FileOwner;
+  /** Settings that have just been read from the configuration files. */
+  readonly knownSettings?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Beside the data directory, because pg_rewind and pg_basebackup replace everything in it. */
@@ -69,7 +71,8 @@ export const placeOptions = ({ pgdata, config }: Server): readonly string[] => [
 ];
 
 /** The value that the configuration files give a setting. */
-export const configured = (server: Server, name: string): Promise<string> =>
+export const configured = async (server: Server, name: string): Promise<string> =>
+  server.knownSettings?.[name] ??
   mustRun(server, 'postgres', ['-C', name, ...placeOptions(server)], { timeoutMs: 10_000 });
 
 export interface Postmaster {
@@ -113,11 +116,19 @@ export const childrenOf = (pid: number): readonly number[] | undefined =>
     .match(/\d+/g)
     ?.map(Number);
 
-/** The processes of the server whose titles match. */
-export function processesTitled(server: Server, title: RegExp): readonly number[] {
-  const pid = postmasterOf(server)?.pid;
+const listsChildren = (): boolean => existsSync('/proc/thread-self/children');
+
+export const hasEnded = (pid: number): boolean =>
+  processFile(pid, 'cmdline') === '' || isKilled(pid);
+
+/** The processes of the server whose titles match. `pid`: its postmaster, which is expensive to find. */
+export function processesTitled(
+  server: Server,
+  title: RegExp,
+  pid: number | undefined = postmasterOf(server)?.pid,
+): readonly number[] {
   if (pid === undefined) return [];
-  return (childrenOf(pid) ?? processesOf(server)).filter((one) =>
+  return (childrenOf(pid) ?? (listsChildren() ? [] : processesOf(server))).filter((one) =>
     title.test(processFile(one, 'cmdline')),
   );
 }

@@ -2,6 +2,7 @@
 import { readControl } from './control-file.ts';
 import { ROLE } from './replication-settings.ts';
 import {
+  hasEnded,
   isKilled,
   postmasterOf,
   processesOf,
@@ -37,21 +38,21 @@ export async function shutDown(server: Server, patienceMs: number): Promise<void
 
 async function askToEnd(server: Server, patienceMs: number): Promise<void> {
   const { pid } = postmasterOf(server) ?? {};
-  const hasEnded = (): boolean => postmasterOf(server)?.pid !== pid;
   if (pid === undefined) return;
+  const isDown = (): boolean => hasEnded(pid);
   const endMs = performance.now() + patienceMs;
   const within = (limitMs: number): number => Math.min(limitMs, endMs - performance.now());
   signal(pid, 'SIGINT');
-  await waitFor(hasEnded, within(OTHER_CLIENTS_MS), CHECK_MS);
+  if (await waitFor(isDown, within(OTHER_CLIENTS_MS), CHECK_MS)) return;
   for (const other of processesTitled(server, new RegExp(`: walsender (?!${ROLE} )`)))
     signal(other, 'SIGTERM');
   await waitFor(
     () =>
-      hasEnded() ||
+      isDown() ||
       (readControl(server).state === 'shut down' &&
         processesTitled(server, /: (?:walsender|checkpointer)/).length === 0),
     within(Infinity),
   );
-  if (!(await waitFor(hasEnded, within(ARCHIVER_MS)))) signal(pid, 'SIGQUIT');
-  await waitFor(hasEnded, IMMEDIATE_MS);
+  if (!(await waitFor(isDown, within(ARCHIVER_MS)))) signal(pid, 'SIGQUIT');
+  await waitFor(isDown, IMMEDIATE_MS);
 }

@@ -1,0 +1,56 @@
+/**
+ * In a move, the former primary connects to the target while that is still being promoted, because the first commit there waits for it.
+ *
+ * It takes the name for a timeline that does not exist yet (`names.ts`). That is safe because the timeline cannot begin before the end
+ * of its own WAL: the target offers the number only after it has replayed that WAL, and skips the number if it may have lost data since.
+ */
+import type { KeeperNote } from '../documents/notes.ts';
+import type { Data } from './facts.ts';
+import { standbyName } from './names.ts';
+import type { RingRecord } from './ring-record.ts';
+import { begin, replayLagOf, type KeeperRound } from './round.ts';
+import { includes, latestTimeline } from './wal.ts';
+
+/** For the note of the target. */
+export function offerIn(round: KeeperRound): Pick<KeeperNote, 'nextTimeline'> {
+  const { ring, data, server, memory } = round;
+  if (ring === null || ring.move?.to !== ring.self.address || 'fault' in data) return {};
+  const own = latestTimeline(data.wal).timeline;
+  const isComing =
+    (ring.holder ?? ring.self) === ring.self &&
+    ring.generation >= own &&
+    (memory.promotion?.timeline ?? ring.generation + 1) === own + 1;
+  return isComing && server?.isStreaming === false && replayLagOf(round) === 0
+    ? { nextTimeline: own + 1 }
+    : {};
+}
+
+/** An earlier keeper of this site may have offered the next number together with WAL that the data now lacks. */
+export const mustSkipTimeline = ({ memory }: KeeperRound, ring: RingRecord): boolean =>
+  ring.isWaived ||
+  (memory.isUnproven &&
+    ring.others.some(
+      ({ isBehind, note }) => !isBehind && note?.answers !== memory.promotion?.question,
+    ));
+
+/** Connects or disconnects the standby. True: it has nothing else to do until the target is promoted. */
+export function isAheadOfMove(round: KeeperRound, ring: RingRecord, data: Data): boolean {
+  if (offerIn(round).nextTimeline === undefined) return followTarget(round, ring, data);
+  // Otherwise the target would connect to the former primary again, once that runs as a standby.
+  if (round.server?.following) begin(round, { kind: 'follow', following: null });
+  return true;
+}
+
+function followTarget(round: KeeperRound, ring: RingRecord, data: Data): boolean {
+  const { server } = round;
+  const target = ring.others.find(({ address }) => address === ring.move?.to);
+  // A standby with a slot connects only after that has been created at the primary.
+  if (!target?.note || server === null || server.usesSlot || ring.self.isBehind) return false;
+  const { wal, nextTimeline, host = target.address } = target.note;
+  if (wal === undefined || nextTimeline !== latestTimeline(data.wal).timeline + 1) return false;
+  if ((ring.holder ?? target) !== target || !includes(wal, data.wal)) return false;
+  const following = { host, name: standbyName(ring.self, nextTimeline) };
+  return server.following === null
+    ? begin(round, { kind: 'follow', following })
+    : server.following.name === following.name;
+}
