@@ -11,7 +11,7 @@ arbitrators:
 # settings: { watchdog: /dev/watchdog }
 tickets:
   db:
-    # The stop timeouts below are part of this time. The service survives a network outage of 26 s.
+    # The stop timeouts below are part of this time. The service survives a network outage of 40 s.
     failover: 120s
     start-at: paris
     resources:

@@ -9,7 +9,7 @@ arbitrators:
   cloud: 192.168.99.100
 tickets:
   web:
-    # The stop timeouts below are part of this time. The service survives a network outage of 28 s.
+    # The stop timeouts below are part of this time. The service survives a network outage of 37 s.
     failover: 90s
     start-at: paris
     resources:

@@ -31,8 +31,8 @@ const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 const all = [...sites, 'arbitrator-node'] as const;
 /** Some 40 commands, a lease, and a machine that others keep busy. */
 const STORY_MS = 1_200_000;
-/** The page gives 17 s, from which slow links and disks take a little. */
-const OUTAGE_MS = 15_000;
+/** The page gives 23 s, from which slow links and disks take a little. */
+const OUTAGE_MS = 20_000;
 
 test('setting up a ring takes fewer than ten distinct commands', () => {
   expect(new Set(ring.map(({ command }) => command)).size).toBeLessThan(10);

@@ -109,9 +109,14 @@ function withLease(
   leaseMs: number,
 ): TicketConfig {
   const longMs = LONG_LEASE_MS + Math.floor(facts.stopMs / (1 - MAX_DRIFT) / 1000) * 1000;
+  // A slow disk could outlast all retries of such a short `timeout`, and only a short lease is renewed without the disk.
+  const needsMemory = mayRenewOften(facts) && pace.timeoutMs < 1000;
   const times =
-    facts.limit === null && leaseMs < longMs
-      ? { expireMs: longMs, shortLeaseMs: leaseMs }
+    needsMemory || (facts.limit === null && leaseMs < longMs)
+      ? {
+          expireMs: Math.max(longMs, (Math.floor(leaseMs / 1000) + 1) * 1000),
+          shortLeaseMs: leaseMs,
+        }
       : { expireMs: leaseMs, shortLeaseMs: undefined, shortRenewalMs: undefined };
   return { ...config, ...pace, ...times };
 }
@@ -165,8 +170,10 @@ export function isTunedTo(config: TicketConfig, facts: TuningFacts, wantedMs: nu
   const { timeoutMs, shortRenewalMs = Infinity } = config;
   if (timeoutMs < Math.max(facts.limit?.leastTimeoutMs ?? 0, 0.75 * leastTimeoutMs(facts)))
     return false;
-  const again = longestFitting(config, facts, paceOf(facts, timeoutMs, shortRenewalMs), wantedMs);
-  return again !== null && haveSameTimes(again, config);
+  return [facts, { ...facts, renewsFromMemory: false }].some((ring) => {
+    const again = longestFitting(config, ring, paceOf(ring, timeoutMs, shortRenewalMs), wantedMs);
+    return again !== null && haveSameTimes(again, config);
+  });
 }
 
 /** null: the ring cannot keep that time. */

@@ -2,8 +2,8 @@
  * What a site does for a quick failover after its lease has expired. It may be able to send although it receives nothing,
  * and its unanswered heartbeats have then prolonged the promises of the others.
  */
-import { type Instant, earlier, later, after } from '../../base/instant.ts';
-import { electionAfterLoss } from './election-times.ts';
+import { type Instant, later, after } from '../../base/instant.ts';
+import { standAgainAfter } from './election-times.ts';
 import { hasStoppedAll } from './give-away.ts';
 import { startRound } from './round.ts';
 import type { TicketState } from './state.ts';
@@ -24,24 +24,14 @@ export function freeOthersAt(state: TicketState, context: TicketContext): Instan
 export function freeOthers(turn: Turn): void {
   const { state, context } = turn;
   change(turn, { lostLease: null });
-  standSoon(turn);
+  // A site that is cut off begins by asking for an answer, and leaves the others their turn after that.
+  standAgainAfter(turn, state.isCutOff ? 0 : TIMEOUTS_FOR_OTHERS * context.config.timeoutMs);
   // booth would start an election at once, even if the ticket is being revoked.
   if (state.revokeRequest !== null || state.holder.kind !== 'member' || !isWholeRingMarked(context))
     return;
   // After a restart, the journal must not bring the lease back.
   persist(turn);
   startRound(turn, 'vote-for');
-}
-
-/** The promises that remain were given to this site, so they prevent only the election of another one. */
-function standSoon(turn: Turn): void {
-  const { plannedElection, isCutOff } = turn.state;
-  const { now, config } = turn.context;
-  if (plannedElection?.reason !== 'reacquire') return;
-  // A site that is cut off begins by asking for an answer, and leaves the others their turn after that.
-  const othersMs = isCutOff ? 0 : TIMEOUTS_FOR_OTHERS * config.timeoutMs;
-  const at = earlier(plannedElection.at, electionAfterLoss(now, turn.context, othersMs));
-  change(turn, { plannedElection: { ...plannedElection, at } });
 }
 
 /**

@@ -1,9 +1,9 @@
 /** Calculates when a site stands for election after a loss, so that it does not ask for votes that it cannot get. */
 import type { MemberId } from '../../base/address.ts';
-import { type Instant, after, later } from '../../base/instant.ts';
+import { type Instant, after, earlier, later } from '../../base/instant.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import { declarationOf } from './declarations.ts';
-import { bindingPromise, shortestLeaseMs } from './lease-times.ts';
+import { shortestLeaseMs } from './lease-times.ts';
 import type { TicketState } from './state.ts';
 import { type TicketContext, type Turn, change, isSite } from './turn.ts';
 import { successorOf } from './successor.ts';
@@ -20,12 +20,12 @@ export const electionAfterLoss = (endedAt: Instant, context: TicketContext, extr
  */
 export function planFailover(turn: Turn): void {
   const { state, context } = turn;
-  const { config, self } = context;
+  const { now, config, self } = context;
   if (state.holder.kind !== 'member' || !isSite(context) || config.mode === 'manual') return;
   const { id, successor } = state.holder;
   const at =
     successor === undefined
-      ? electionAfterLoss(freeToStandAt(state, context), context, 2 * config.timeoutMs)
+      ? electionAfterLoss(promiseEnd(state, now), context, 2 * config.timeoutMs)
       : electionAfterHandOver(successor, context);
   const reason =
     successor !== undefined ? 'step-down' : id === self.id ? 'reacquire' : 'ticket-lost';
@@ -33,6 +33,14 @@ export function planFailover(turn: Turn): void {
     role: state.role === 'init' ? 'follower' : state.role,
     plannedElection: { at, reason },
   });
+}
+
+/** Brings the election of the last holder forward. The promises that remain were given to it, so they prevent only that of another site. */
+export function standAgainAfter(turn: Turn, waitMs: number): void {
+  const { plannedElection } = turn.state;
+  if (plannedElection?.reason !== 'reacquire') return;
+  const at = earlier(plannedElection.at, electionAfterLoss(turn.context.now, turn.context, waitMs));
+  change(turn, { plannedElection: { ...plannedElection, at } });
 }
 
 /** Enough for the grant of a move to arrive. A successor that stands too early only completes the move. */
@@ -135,10 +143,6 @@ export const excludedBecause = (
 /** When this member's promise ends, whichever site it was given to. */
 export const promiseEnd = ({ promise }: TicketState, now: Instant): Instant =>
   promise === null ? now : later(promise.until, now);
-
-/** When no promise of this site prevents its election. A promise to itself does not. */
-export const freeToStandAt = (state: TicketState, { self, now }: TicketContext): Instant =>
-  bindingPromise(state, self.id, now)?.until ?? now;
 
 /**
  * A random wait within this site's slot, so that two sites rarely stand for election at the same time.

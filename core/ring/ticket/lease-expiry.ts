@@ -6,7 +6,7 @@ import type { Reason } from '../wire/message.ts';
 import { isSite, type Turn, change, failGrant, persist, tell } from './turn.ts';
 import { surrenderAt } from './lease-times.ts';
 import { commitRevoke } from './commit-to-cluster.ts';
-import { electionAfterLoss, promiseEnd } from './election-times.ts';
+import { electionAfterLoss, promiseEnd, standAgainAfter } from './election-times.ts';
 import { mayBeGranted } from './state.ts';
 
 /**
@@ -75,6 +75,8 @@ export function endOwnPromise(turn: Turn): void {
     return;
   change(turn, { promise: null });
   persist(turn);
+  // After the loss of a lease, `freeOthers` does this once the resources have stopped.
+  if (state.lostLease === null) standAgainAfter(turn, context.config.timeoutMs);
 }
 
 /** Ends the leadership or candidacy of a site that may hold the ticket, and revokes in its cluster. */

@@ -30,7 +30,7 @@ import { startRound } from './round.ts';
 import { BACKING } from './backers.ts';
 import { type DurableTicket, type StartUp, countedAnew } from './state.ts';
 import { commitRevoke, refreshCommit } from './commit-to-cluster.ts';
-import { electionAfterLoss, freeToStandAt, planFailover } from './election-times.ts';
+import { electionAfterLoss, promiseEnd, planFailover } from './election-times.ts';
 import { assumeLease } from './gate.ts';
 
 /** Booth sends STATUS once; a lost answer would cost a member without journal a whole lease. */
@@ -242,7 +242,7 @@ function planFromMemory(turn: Turn): void {
     change(turn, { plannedElection: { at: now, reason: 'reacquire' } });
     return;
   }
-  const at = electionAfterLoss(freeToStandAt(state, context), context, config.timeoutMs);
+  const at = electionAfterLoss(promiseEnd(state, now), context, config.timeoutMs);
   change(turn, { plannedElection: { at, reason: isOwn ? 'reacquire' : 'ticket-lost' } });
 }
 
@@ -252,7 +252,9 @@ export function recordAnswer(turn: Turn, message: PeerMessage): void {
   // R7: this member may have promised the ticket to the holder that the answer names, and forgotten it.
   // Such an answer does not end the abstention, and the question is repeated.
   const holder = liveHolder(turn.state, turn.context.now);
-  const isClear = message.leader === null || message.leader === holder;
+  const isKnownAsOwn =
+    message.leader === turn.context.self.id && isOwnTicket(turn) && !startUp.isMemoryLost;
+  const isClear = message.leader === null || message.leader === holder || isKnownAsOwn;
   const isProof = message.isMarked && message.options === startUp.nonce && isClear;
   const proven = isProof ? withMember(startUp.proven, message.from) : startUp.proven;
   const isBacked = isProof && message.result === BACKING && message.leader === message.from;

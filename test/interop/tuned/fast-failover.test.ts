@@ -125,6 +125,30 @@ describeWith(needs, 'fast failovers and moves', () => {
     },
   );
 
+  test(
+    'the disks of all journals stall while the daemons log, and no connection ends',
+    STORY,
+    async () => {
+      await untilProtected(hosts, one, 5);
+      const stall = async () => {
+        const thaws = await Promise.all(hostNames.map((host) => hosts.freeze(host, 'system')));
+        await Promise.all(
+          hostNames.map((host) => hosts.say(host, 'pkill -USR1 -x boothd; sleep 8')),
+        );
+        await Promise.all(thaws.map((thaw) => thaw()));
+      };
+      expect(await noticed(stall)).toMatchObject({ errors: [], promotions: 0 });
+    },
+  );
+
+  test('the keeper outlives a move, and its standby follows', STORY, async () => {
+    const keepers = () =>
+      Promise.all(sites.map((site) => hosts.say(site, 'pgrep -x geobooth-keeper')));
+    const before = await keepers();
+    expect(await noticed(() => move().then(move))).toMatchObject({ lost: 0, overlapMs: 0 });
+    expect(await keepers()).toEqual(before);
+  });
+
   test('the database does not inherit the priority of the daemon', STORY, async () => {
     await move();
     expect(

@@ -39,9 +39,8 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/round.ts',
-        find: 'round: { ...round, resendsLeft, resendAt: after(now, config.timeoutMs) } });\n  const isSelective',
-        replace:
-          'round: { ...round, sentAt: now, resendsLeft, resendAt: after(now, config.timeoutMs) } });\n  const isSelective',
+        find: 'round: { ...round, resendsLeft, resendAt } });\n  const isSelective',
+        replace: 'round: { ...round, sentAt: now, resendsLeft, resendAt } });\n  const isSelective',
       },
     ],
     scenarios: ['late-acks'],

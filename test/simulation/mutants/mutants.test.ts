@@ -45,7 +45,7 @@ describe('mutants', () => {
   });
 
   test('break every rule, and bring back every fault of old', () => {
-    const rules = Array.from({ length: 26 }, (_, index) => `R${String(index + 1)}`);
+    const rules = Array.from({ length: 27 }, (_, index) => `R${String(index + 1)}`);
     const broken = new Set(allMutants.map(({ rule }) => rule));
     expect(rules.filter((rule) => !broken.has(rule))).toEqual([]);
     expect([...broken].filter((rule) => !rules.includes(rule))).toEqual(['auth']);

@@ -1,4 +1,4 @@
-/** Mutants of short and long leases (R24). */
+/** Mutants of short and long leases (R24, R27). */
 import { SHORT_LEASE_THEME } from '../draw-short-leases.ts';
 import type { Mutant } from './mutant.ts';
 
@@ -29,6 +29,26 @@ export const shortLeaseMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/lease-times.ts',
         find: 'Math.max(validForMs, mayBeShort',
         replace: 'Math.max(0, mayBeShort',
+      },
+    ],
+  },
+  {
+    ...common,
+    rule: 'R27',
+    name: 'promise-beyond-the-stored-one',
+    theme: 'promise-from-memory-forgotten',
+    scenarios: ['promise-from-memory-forgotten'],
+    recreates: 'a member keeps renewing from memory when its stored promise has run out',
+    edits: [
+      {
+        file: 'core/ring/ticket/store-ahead.ts',
+        find: 'endAfterRestart(one, now) >=',
+        replace: 'Infinity >=',
+      },
+      {
+        file: 'core/ring/ticket/store-ahead.ts',
+        find: 'REFRESH_SHARE = 1 / 4',
+        replace: 'REFRESH_SHARE = 1000',
       },
     ],
   },

@@ -93,7 +93,7 @@ export const singleLineMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/leader-renewal.ts',
-        find: '  refreshCommit(turn);\n  persist(turn);\n',
+        find: '  refreshCommit(turn);\n  persistRound(turn);\n',
         replace: '  refreshCommit(turn);\n',
       },
     ],

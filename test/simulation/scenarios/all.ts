@@ -20,6 +20,7 @@ import { rolloutScenarios } from './rollouts.ts';
 import { serviceScenarios } from './services.ts';
 import { shutdownScenarios } from './shutdowns.ts';
 import type { Scenario } from './scenario.ts';
+import { shortLeaseScenarios } from './short-leases.ts';
 import { suspensionScenarios } from './suspensions.ts';
 import { witnessScenarios } from './witness.ts';
 import { handOverScenarios } from './hand-overs.ts';
@@ -47,11 +48,12 @@ export const allScenarios: readonly Scenario[] = [
   ...handOverScenarios,
 ];
 
-/** The plans with a database take longer, so they are neither played before the seeds nor varied between them. */
+/** The plans with a database or with frequent renewals take longer, so they are neither played before the seeds nor varied between them. */
 export const namedScenarios: readonly Scenario[] = [
   ...allScenarios,
   ...databaseScenarios,
   ...drbdScenarios,
+  ...shortLeaseScenarios,
 ];
 
 export function scenarioNamed(name: string): Scenario {

@@ -2,7 +2,7 @@
 import { hasKeptUnarchivedWal } from './archive.ts';
 import { isAheadOfMove } from './early-follow.ts';
 import type { Data, DataFault, KeeperFacts, RunningServer } from './facts.ts';
-import { type Upstream } from './actions.ts';
+import { type Following, type Upstream } from './actions.ts';
 import { standbyName } from './names.ts';
 import { copyIfNeeded, refusalToJoin } from './repair.ts';
 import type { RingRecord, Site } from './ring-record.ts';
@@ -115,6 +115,10 @@ function join(round: KeeperRound, ring: RingRecord, data: Data, upstream: Upstre
     begin(round, { kind: 'rewind', upstream, from: fork.lsn });
 }
 
+/** After a move that has failed, the standby may still stream from its target, under the name for this timeline. */
+const isAtOtherHost = (present: Following | null, wanted: Following): boolean =>
+  present?.name === wanted.name && present.host !== wanted.host;
+
 function follow(
   round: KeeperRound,
   { self, holder }: RingRecord,
@@ -125,12 +129,11 @@ function follow(
   if (server === null || holder === null) return;
   const { timeline } = latestTimeline(theirs);
   const following = { host, name: standbyName(self, timeline) };
-  const isSameLeader =
-    memory.leader?.site === holder.address && memory.leader.timeline === timeline;
-  // After a move that has failed, the standby may still stream from its target, under the name for this timeline.
-  if (!isSameLeader && server.following?.name === following.name && server.following.host !== host)
-    return void begin(round, { kind: 'follow', following });
-  if (!isSameLeader) memory.leader = { site: holder.address, timeline, lsn: theirs.end };
+  if (memory.leader?.site !== holder.address || memory.leader.timeline !== timeline) {
+    if (isAtOtherHost(server.following, following))
+      return void begin(round, { kind: 'follow', following });
+    memory.leader = { site: holder.address, timeline, lsn: theirs.end };
+  }
   if (server.following?.name !== following.name) {
     // A standby cannot leave the timeline that it heads for, except for a later part of it. A start forgets that target.
     const isMisled = targetTimelines.some(

@@ -8,6 +8,7 @@ import { leastHeadroomMs, withRenewal } from '../../../../core/ring/member/headr
 import {
   effectOf,
   fastestOptions,
+  isTunedTo,
   timeOptions,
   tunedOptions,
 } from '../../../../core/ring/readiness/tuning.ts';
@@ -24,6 +25,7 @@ const anyFacts = fc.record({
   stopMs: fc.constantFrom(0, 250, 5000, 40_000),
   rivals: fc.nat(2),
   hasWitness: fc.boolean(),
+  renewsFromMemory: fc.boolean(),
   limit: fc.constantFrom(null, { leastExpireMs: 30_000, leastTimeoutMs: 1000, cause: '' }),
 });
 
@@ -34,7 +36,9 @@ test('every time from the best one on is kept, by a valid file that a second run
       expect(tunedOptions(plain, facts, bestMs - 1)).toBeNull();
       const tuned = tunedOptions(plain, facts, bestMs + extraMs) ?? expect.unreachable();
       expect(effectOf(tuned, facts).failoverMs).toBeLessThanOrEqual(bestMs + extraMs);
-      expect(effectOf(tuned, facts).survivesMs).toBeGreaterThanOrEqual(999);
+      expect(effectOf(tuned, facts).survivesMs).toBeGreaterThanOrEqual(
+        tuned.shortRenewalMs === undefined ? 999 : 499,
+      );
       expect(tunedOptions(tuned, facts, bestMs + extraMs)).toBe(tuned);
       const edit = updateTicket(
         { path: 'booth.conf', bytes: Buffer.from(FILE) },
@@ -96,4 +100,55 @@ test('the worst renewal is remembered for some minutes', () => {
     leastHeadroomMs((headroom = withRenewal(headroom, 2000, instantOf(1000 * seconds)))),
   );
   expect(shown).toEqual([300, 300, 300, 2000]);
+});
+
+const usual = {
+  roundTripMs: 43,
+  flushMs: 5,
+  stopMs: 250,
+  rivals: 0,
+  hasWitness: false,
+  limit: null,
+  renewsFromMemory: true,
+};
+
+test.each([
+  [2, 250, 0.5],
+  [5, 250, 3],
+  [10, 250, 6],
+  [30, 250, 21],
+  [35, 15_000, 10],
+])('a failover of %d s with a stop of %d ms survives %d s', (seconds, stopMs, survived) => {
+  const facts = { ...usual, stopMs };
+  const tuned = tunedOptions(plain, facts, 1000 * seconds) ?? expect.unreachable();
+  expect(effectOf(tuned, facts).survivesMs).toBeGreaterThanOrEqual(1000 * survived);
+});
+
+test('the options of an earlier release still count as tuned, until the ticket is tuned again', () => {
+  const mixed = { ...usual, renewsFromMemory: false };
+  const earlier = tunedOptions(plain, mixed, 5000) ?? expect.unreachable();
+  expect(timeOptions(earlier)).toMatchObject({
+    'short-lease': '3850ms',
+    'short-renewal': '',
+    'renewal-freq': '650ms',
+  });
+  expect(isTunedTo(earlier, usual, 5000)).toBe(true);
+  const later = tunedOptions(earlier, usual, 5000) ?? expect.unreachable();
+  expect(later.shortRenewalMs).toBe(200);
+  expect(isTunedTo(later, mixed, 5000)).toBe(false);
+});
+
+test.each([
+  ['10', '1500ms', 1500, 0],
+  ['10', '1', undefined, 1],
+  ['10', '5', undefined, 1],
+  ['30', '2', undefined, 2],
+])('short-lease = %s with short-renewal = %s', (lease, renewal, shortRenewalMs, warnings) => {
+  const { config, problems } = parse(
+    `authfile = /k\n${FILE}expire = 30\nrenewal-freq = 5\ntimeout = 1\nretries = 3\n#geobooth: short-lease = ${lease}\n#geobooth: short-renewal = ${renewal}\n`,
+  );
+  expect([config?.tickets[0]?.shortRenewalMs, config?.leaseUnit]).toEqual([shortRenewalMs, 's']);
+  expect(problems.map(({ code }) => code)).toEqual(
+    Array(warnings).fill('config-short-lease-ignored'),
+  );
 });

@@ -1,0 +1,42 @@
+/** The last holder does not wait for the promises that were given to itself. */
+import { expect, test } from 'vitest';
+import { durableOf } from '../../../../core/ring/ticket/state.ts';
+import { A, B, C, bench, confirm, granted, sent, startFresh, voteFor } from './bench.ts';
+
+const config = { expireMs: 60_000, renewalMs: 30_000 };
+
+test.each([
+  ['frees the others', [], 1],
+  ['beside booth', [C], 0],
+])(
+  'a holder that wins the vote after a restart, but misses its lease, soon stands again: %s',
+  (_, unmarked, releases) => {
+    const durable = durableOf(granted({ config }).state());
+    const on = bench({ config, unmarked });
+    on.pause(durable.lease!.until - on.nowMs() - 1000);
+    startFresh(on, durable, { granted: true, owner: A.id, term: 1 });
+    voteFor(on, B);
+    on.wait(1000);
+    expect(on.state().lease).toBeNull();
+    expect(sent(confirm(on), 'vote-for')).toHaveLength(releases);
+    expect(sent(on.wait(3999), 'req-vote')).toEqual([]);
+    expect(sent(on.wait(1001), 'req-vote')[0]).toMatchObject({ reason: 'reacquire' });
+  },
+);
+
+test('after a reboot, it stands as soon as the other site has answered', () => {
+  const durable = durableOf(granted({ config }).state());
+  const on = bench({ config });
+  on.give({ kind: 'start', durable, isSameBoot: false, isMemoryComplete: true, cluster: null });
+  confirm(on);
+  expect(sent(on.wait(3000), 'req-vote')).toEqual([]);
+  const answer = {
+    command: 'my-index',
+    request: 'status',
+    options: on.state().startUp!.nonce,
+    term: 1,
+    leader: A.id,
+    validForMs: 40_000,
+  } as const;
+  expect(sent(on.hear(B, answer), 'req-vote')).toHaveLength(1);
+});
