@@ -65,13 +65,11 @@ const machines = Object.entries({
 const ownParts = [
   { name: 'new-seeds', installs: [], commands: newSeeds },
   { name: 'mutants', installs: [], commands: () => [npmRun('sim:mutants')] },
+  { name: 'explore', installs: [], commands: () => [npmRun('explore', '--faults', '3')] },
   {
-    name: 'explore',
+    name: 'explore-short',
     installs: [],
-    commands: () => [
-      npmRun('explore', '--faults', '3'),
-      npmRun('explore', '--faults', '3', '--short-lease'),
-    ],
+    commands: () => [npmRun('explore', '--faults', '3', '--short-lease')],
   },
   {
     name: 'all-releases',

@@ -87,7 +87,7 @@ export function reactToAnswer(
     return failedChange(withoutMemory(asked));
   if (answer.reason === 'admin' && answer.result === 'failed')
     return failedChange(withoutRoom(asked));
-  if (answer.result === 'overgrant') return failedChange(heldText(asked, answer));
+  if (answer.result === 'overgrant') return reactToHeld(asked, answer);
   return finalReaction(asked, answer.result);
 }
 
@@ -157,13 +157,21 @@ function reactToRedirect(asked: AskedChange, leader: MemberId | null): ChangeRea
     : { kind: 'redirect', to: leader };
 }
 
-function heldText({ ticket, isHandedOver }: AskedChange, { holder, site }: HeardAnswer): string {
+function reactToHeld(
+  { ticket, isHandedOver }: AskedChange,
+  { holder, site }: HeardAnswer,
+): ChangeEnd {
   const where = holder === undefined ? ' ("booth list" shows the site)' : ` to ${holder}`;
   const isThere = holder !== undefined && holder === site;
-  if (isHandedOver === true && !isThere)
-    return `${site ?? 'the target'} says that ticket "${ticket}" is still granted${where}; if it has missed the revoke, check that UDP packets reach it: geo status`;
+  // The target of a move takes the ticket by itself if the grant comes late (R25).
+  if (isHandedOver === true)
+    return isThere
+      ? end('succeeded', 'grant succeeded')
+      : failedChange(
+          `${site ?? 'the target'} says that ticket "${ticket}" is still granted${where}; if it has missed the revoke, check that UDP packets reach it: geo status`,
+        );
   const next = isThere ? '' : `; to move it: geo move ${ticket} ${site ?? 'SITE'}`;
-  return `ticket "${ticket}" is already granted${where}${next}`;
+  return failedChange(`ticket "${ticket}" is already granted${where}${next}`);
 }
 
 const withoutQuorum = ({ ticket }: AskedChange, { site = 'SITE' }: HeardAnswer): string =>

@@ -70,7 +70,7 @@ export const stateFiles = {
   'guard.log.1': file('log', 'the older lines of that log', 'no effect'),
   'guard-report.json': file('text', 'resources that the guard has stopped', 'created again'),
   'guard-trouble': file('text', 'problems of the guard', 'created again'),
-  'operations/': file('unneeded', 'running agents, for the guard and the next daemon', 'created again'),
+  'operations/': file('unneeded', 'running agents, if they cannot be recorded in `/run/resource-agents`', 'created again'),
   'cluster-report.json': file('text', 'state of the cluster for `geo status`', 'created again'),
   'api.sock': file('unneeded', 'socket for the commands on this host', 'created again'),
   'cib.sock': file('unneeded', 'link to `api.sock`, for the `geo` of 0.1.0', 'created again'),

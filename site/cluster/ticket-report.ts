@@ -244,7 +244,8 @@ const OBSTACLES_MAX = 20;
 const RESOURCES_MAX = 1000;
 const TEXT_MAX = 300;
 
-const cut = (text: string): string => text.slice(0, TEXT_MAX);
+const cut = (text: string): string =>
+  text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX - 1)}…` : text;
 
 const untied = (ticket: string): Obstacle => ({
   code: 'nothing-tied',

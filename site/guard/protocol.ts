@@ -4,7 +4,7 @@ import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import { statePath } from '../../core/host/state-files.ts';
 
 /** Version of the protocol. The daemon replaces a guard with another version. */
-export const GUARD_PROTOCOL = 5;
+export const GUARD_PROTOCOL = 6;
 
 /** The process name of a guard. */
 export const GUARD_TITLE = 'geobooth-guard';
@@ -59,8 +59,6 @@ export interface GuardReport {
 
 /** The log of the guard. */
 export const guardLogPath = (stateDir: string): string => statePath(stateDir, 'guard.log');
-/** Records of running operations. */
-export const operationsPath = (stateDir: string): string => statePath(stateDir, 'operations/');
 
 /** Describes a report in one line. */
 export function reportText(report: GuardReport): string {

@@ -11,6 +11,7 @@ import { bootClock } from '../../core/host/boot-clock.ts';
 import { errnoText } from '../../core/host/errno.ts';
 import { readJsonLines, writeJsonLine } from '../../core/host/json-lines.ts';
 import type { GuardStop, GuardWord } from '../embedded/contract.ts';
+import { recordsOf } from '../io/agent/operation-record.ts';
 import { createKiller } from '../io/kill/killer.ts';
 import { guardKills, type GuardKills } from './kills.ts';
 import {
@@ -37,7 +38,6 @@ import {
   type GuardReport,
   guardLogPath,
   guardTitle,
-  operationsPath,
   reportText,
 } from './protocol.ts';
 import { raisePriority } from './priority.ts';
@@ -119,7 +119,7 @@ function newGuard(stateDir: string, end: (code: number) => void): Guard {
     clock: bootClock(),
     memory: emptyMemory,
     kills: guardKills(
-      createKiller(() => guard.folders?.runtime ?? '', { folder: operationsPath(stateDir) }),
+      createKiller(() => guard.folders?.runtime ?? '', stateDir),
       log,
     ),
     server,
@@ -283,8 +283,7 @@ async function act(guard: Guard, ticket: string): Promise<void> {
     kills: guard.kills,
     isKillDue: () => guard.memory.pending.get(ticket)?.isKilled === true,
     folders: guard.folders,
-    // The folder is not created: that could fail on a broken disk, and prevent the stops.
-    records: { folder: operationsPath(guard.stateDir) },
+    records: recordsOf(guard.stateDir, guard.folders.runtime),
     selfFence: guard.selfFence,
     sinceLeaseEndMs: () => {
       const tookMs = Math.round(msBetween(pending.actAt, guard.clock.now()));

@@ -34,11 +34,11 @@ import { nextConfiguration } from './cib/next-configuration.ts';
 import { logReport, momentOf, note, type EmbeddedOptions } from './embedded-options.ts';
 import { fenceHost } from './fence/fence-this-host.ts';
 import { type GuardLink, linkGuard, takeGuardReports } from '../guard/link.ts';
-import { operationsPath, reportText } from '../guard/protocol.ts';
+import { reportText } from '../guard/protocol.ts';
 import type { InspectionPorts } from './inspector.ts';
 import { createKiller, type Killer } from './kill/killer.ts';
 import { knownLosses } from './known-losses.ts';
-import { endOrphans, openOperationRecords } from './agent/operation-record.ts';
+import { endOrphans, recordsOf } from './agent/operation-record.ts';
 import { tellAlerts, type AlertTeller } from './tell-alerts.ts';
 import { faultOfWatchdog } from '../guard/watchdog-device.ts';
 
@@ -94,7 +94,7 @@ export async function runEmbedded(
     },
   });
   if (!opened.ok) return opened;
-  const records = openOperationRecords(operationsPath(options.stateDir));
+  const records = recordsOf(options.stateDir, options.agents.runtime);
   await endOrphans(records, options.log);
   const reports = await takeGuardReports(options.stateDir);
   const told = readClusterReport(options.stateDir);
@@ -115,7 +115,7 @@ export async function runEmbedded(
     reports: reportKeeper(options.stateDir),
     agents,
     side: sideRuns(agents, (resource) => run !== null && isIdleResource(run.state, resource)),
-    killer: createKiller(() => options.agents.runtime, records),
+    killer: createKiller(() => options.agents.runtime, options.stateDir),
     alerts: tellAlerts(options, (found) => {
       note(options, found);
     }),

@@ -83,7 +83,7 @@ function wantedStanzas(input: PlanInput, plan: RingPlan): ReadonlyMap<string, Wa
       });
       const matched = matchTicket(ticket, {
         inherited: stanzas.get(name)?.inherited ?? defaults,
-        present: atSites.flatMap((all) => all.get(name) ?? []),
+        present: atSites.flatMap((all) => all.get(name) ?? all.get(ticket.was ?? name) ?? []),
         factsFor,
       });
       if (!matched.ok) {

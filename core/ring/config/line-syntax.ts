@@ -23,6 +23,11 @@ const BLANKS = ' \t\n\v\f\r';
 export const isOwnKey = (key: string): boolean => key === 'short-lease' || key === 'short-renewal';
 const HIDDEN_LINE = /^\s*#\s*geobooth:\s*(?=short-(?:lease|renewal)\b)/;
 
+/** Looks like one of these keys, with a slip in it or before it. */
+const MISTYPED_LINE = /^\s*#\s*geobooth[:\s]+([\w-]+)\s*=/i;
+
+export const isComment = (text: string): boolean => /^\s*#/.test(text) && !HIDDEN_LINE.test(text);
+
 export const writtenKey = (key: string): string => (isOwnKey(key) ? `#geobooth: ${key}` : key);
 
 interface Word {
@@ -38,7 +43,10 @@ export function readStatement(line: Line, limits: WordLimits, report: Report): S
   const place = (at: number): Place => ({ line: line.number, column: line.offset + at + 1 });
   const hiddenAt = HIDDEN_LINE.exec(line.text)?.[0].length;
   const start = hiddenAt ?? skipBlanks(line.text, 0);
-  if (start === line.text.length || line.text[start] === '#') return null;
+  if (start === line.text.length || line.text[start] === '#') {
+    warnIfMistyped(line.text, place(start), report);
+    return null;
+  }
   const key = /^[A-Za-z0-9_-]+/.exec(line.text.slice(start))?.[0];
   if (key === undefined) {
     const message = `expected a key, found ${excerpt(readable(line.text.slice(start)))}: write key = value, or # before a comment`;
@@ -238,4 +246,12 @@ export function textOf(bytes: Uint8Array, report: Report): Uint8Array | null {
     return bytes.subarray(3);
   }
   return bytes;
+}
+
+/** Only a warning, because a later release may know the key. */
+function warnIfMistyped(text: string, place: Place, report: Report): void {
+  const [, key] = MISTYPED_LINE.exec(text) ?? [];
+  if (key === undefined) return;
+  const message = `the line with ${excerpt(key)} is only a comment: an option begins with "${writtenKey('short-lease')}" or "${writtenKey('short-renewal')}"`;
+  report.warn('config-unknown-key', message, place);
 }

@@ -48,6 +48,8 @@ function actionText(change: HolderChange): string {
       return moveText(change);
     case 'takeover':
       if (from === to) return `lost and regained${at('by', to)}`;
+      // A member that was down does not know whether the ticket has been elsewhere.
+      if (from === null) return `acquired${at('by', to)}`;
       return `${isFailover(asker) ? 'failover' : 'passed'}${at('from', from)}${at('to', to)}`;
     case 'grant': {
       const force = recordIn(change, 'grant')?.isForced === true ? ', forced' : '';

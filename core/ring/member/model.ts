@@ -81,7 +81,7 @@ export interface TicketSlot {
   /** Absent or empty: the journal has no promise beyond those of `state`. */
   storedAhead?: StoredAhead;
   /** Absent: this site has not renewed a lease. */
-  headroom?: Headroom;
+  headroom?: Headroom | undefined;
   /** Why this site last stopped the service without a request; absent: it has not. */
   release?: { readonly why: string; readonly epochMs: number };
   wakeAt: Instant | null;

@@ -74,7 +74,12 @@ export function reloadMember(
   member.tickets = new Map(
     config.tickets.map((ticket): [string, TicketSlot] => {
       const slot = beginning.includes(ticket.name) ? undefined : before.get(ticket.name);
-      return [ticket.name, slot === undefined ? newSlot(ticket) : { ...slot, config: ticket }];
+      // Renewals under other options say nothing about the new ones.
+      const headroom = isChanged(difference, ticket.name) ? undefined : slot?.headroom;
+      return [
+        ticket.name,
+        slot === undefined ? newSlot(ticket) : { ...slot, config: ticket, headroom },
+      ];
     }),
   );
   return [

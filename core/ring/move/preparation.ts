@@ -40,7 +40,13 @@ export function preparationOf(order: MoveOrder, facts: Pick<MoveFacts, Side>): S
 }
 
 /** What the holder says that a move would lose. */
-export const lossesOfMove = (report: SiteTicketReport | undefined): readonly string[] =>
-  (report?.warnings ?? []).flatMap(({ code, message }) =>
+export const lossesOfMove = (report: SiteTicketReport | undefined): readonly string[] => [
+  ...(report?.warnings ?? []).flatMap(({ code, message }) =>
     ['lost-in-move', 'slot-not-synced', 'pooler-failing'].includes(code) ? message : [],
-  );
+  ),
+  ...(report?.obstacles ?? []).flatMap(({ code, message }) =>
+    code === 'database-misconfigured'
+      ? `the present holder will not be ready to take the ticket back: ${message}`
+      : [],
+  ),
+];

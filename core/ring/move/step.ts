@@ -165,7 +165,7 @@ function stopFirst(before: MoveState, facts: MoveFacts): Decision {
       ? { ...watched.state, tries: 0, retryAtMs: nowMs + STANDBY_AGAIN_MS }
       : watched.state;
   const waiting = stopsFirst(from);
-  if (waiting === '') return ask(setStepMessage(state, ''), 'revoke', 'from', facts);
+  if (waiting === '') return handOver(setStepMessage(state, ''), facts);
   const updated = setStepMessage(state, `waiting for ${waiting ?? 'an answer from that site'}`);
   const stuck = stuckAtHome(updated, facts);
   if (stuck !== null) return stuck;
@@ -173,6 +173,15 @@ function stopFirst(before: MoveState, facts: MoveFacts): Decision {
   const isDue = !isAwaited(state, facts) && nowMs >= state.retryAtMs;
   return isDue ? ask(updated, 'standby', 'from', facts) : stay(updated);
 }
+
+/** The service is down by now, and is back soonest if the ticket never leaves for a target that may be dead. */
+const handOver = (state: MoveState, facts: MoveFacts): Decision =>
+  facts.to.kind === 'silent'
+    ? turnBack(state, facts, silenceText(state, facts.to.reason))
+    : ask(state, 'revoke', 'from', facts);
+
+const silenceText = ({ order }: MoveState, reason: string): string =>
+  `${order.to} no longer answers: ${reason}`;
 
 /** Revokes the ticket at home. */
 function revokeAtHome(before: MoveState, facts: MoveFacts): Decision {
@@ -338,7 +347,7 @@ function lostAtTarget(state: MoveState, facts: MoveFacts): Decision | null {
   if (holder.kind === 'nobody') return end(state, facts, 'nowhere', byOthers);
   if (holder.address === order.to) return null;
   return holder.address === order.from
-    ? end(state, facts, 'returned', `${order.to} has lost it`)
+    ? end(setStepMessage(state, '', true), facts, 'returned', `${order.to} has lost it`)
     : end(state, facts, 'elsewhere', holder.address);
 }
 
@@ -348,7 +357,7 @@ function watchTarget(state: MoveState, facts: MoveFacts): Decision {
   if (to.kind !== 'silent') {
     return stay(state.troubleSinceMs === null ? state : { ...state, troubleSinceMs: null });
   }
-  return trouble(state, facts, `${state.order.to} no longer answers: ${to.reason}`);
+  return trouble(state, facts, silenceText(state, to.reason));
 }
 
 /** Gives up when the problem has lasted longer than `TROUBLE_MS`. */

@@ -33,7 +33,8 @@ export interface TimingEffect {
 }
 
 /** The same bound as in the status of a healthy ring. */
-export function effectOf(config: TicketConfig, facts: TuningFacts): TimingEffect {
+export function effectOf(written: TicketConfig, facts: TuningFacts): TimingEffect {
+  const config = facts.renewsFromMemory ? written : { ...written, shortRenewalMs: undefined };
   const waitMs = Math.max(
     standsAfterMs(config),
     shortestLeaseMs(config) + overrunMs(config, facts.stopMs),

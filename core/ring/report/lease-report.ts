@@ -49,6 +49,8 @@ export function tightLease(
   if (config.shortLeaseMs === undefined) return [];
   const { stopMs = 0, headroomMs = Infinity } = leaseFacts(member, slot);
   if (2 * headroomMs >= fullHeadroomMs(config, stopMs)) return [];
-  const message = `a recent renewal succeeded only ${spanText(headroomMs)} before the service would have been stopped; check the network, the disks and the load, or choose a longer failover time`;
+  const stops =
+    stopMs > fullHeadroomMs(config, stopMs) ? `, and its stops need ${spanText(stopMs)}` : '';
+  const message = `a recent renewal succeeded only ${spanText(headroomMs)} before the service would have been stopped${stops}; check the network, the disks and the load, or choose a longer failover time`;
   return [{ code: 'lease-tight', message, next: `geo booth ticket tune ${config.name}` }];
 }

@@ -259,7 +259,8 @@ export const troubles = {
   },
   'lease-tight': {
     severity: 'warning',
-    means: 'a recent renewal of a short lease has used more than half of its time',
+    means:
+      'a recent renewal of a short lease has used more than half of its time, or a member is too old for `short-renewal`',
   },
   'packet-loss': {
     severity: 'warning',

@@ -1,5 +1,6 @@
 /** Compares the booth.conf of all members: which of them has the newest one, and what differs. */
 import { comparedLines } from '../../base/line-diff.ts';
+import { isComment } from '../config/line-syntax.ts';
 import { finding, type Finding } from './explanation.ts';
 import type { MemberReport } from '../report/member-report.ts';
 
@@ -86,7 +87,7 @@ export function changedLines(before: string, after: string): readonly string[] {
     const line = text.trim();
     if (sign !== '-') number += 1;
     if (sign === ' ') tellGone();
-    if (line === '' || line.startsWith('#') || sign === ' ') continue;
+    if (line === '' || isComment(line) || sign === ' ') continue;
     if (sign === '-') gone.push(line);
     else {
       const old = gone.shift();

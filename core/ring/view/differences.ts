@@ -80,7 +80,26 @@ export function differenceFindings(
       const message = `${address} uses a different key than other members, which works for at most 24 hours; if ${address} has the new key, run ${spread}; if not, run ${undo}`;
       return finding('key-differs', address, message);
     });
-  return [...configFindings(reports), ...keys, ...versions, ...openRing(own)];
+  return [
+    ...configFindings(reports),
+    ...keys,
+    ...versions,
+    ...reports.flatMap(({ address, report }) => ignoredRenewals(knowledge, address, report)),
+    ...openRing(own),
+  ];
+}
+
+function ignoredRenewals(
+  { config }: RingKnowledge,
+  address: string,
+  { renewsFromMemory, version }: MemberReport,
+): readonly Finding[] {
+  const names = config.tickets.flatMap(({ name, shortRenewalMs }) =>
+    shortRenewalMs === undefined ? [] : name,
+  );
+  if (renewsFromMemory === true || names.length === 0) return [];
+  const message = `${address} runs geobooth ${version}, which is too old for short-renewal, so a brief stall can stop the service; upgrade it, or tune these tickets again: ${names.join(', ')}`;
+  return [finding('lease-tight', address, message)];
 }
 
 function openRing({ keyFingerprint }: MemberReport): readonly Finding[] {

@@ -125,7 +125,7 @@ function moveAway(facts: StepFacts): Step {
 function remedyIn(findings: readonly Finding[]): Step {
   // Changing the ticket's times would not fix the problem in the verdict, so that advice is shown only with its finding.
   const remedies = findings.filter(
-    ({ code, next }) => next !== undefined && code !== 'stops-too-long',
+    ({ code, next }) => next !== undefined && code !== 'stops-too-long' && code !== 'lease-tight',
   );
   const found =
     remedies.find(({ severity }) => severity === 'error') ??

@@ -21,7 +21,7 @@ export interface AgentRuns {
 
 /**
  * Before a start it checks the parameters. It collects the node attributes that agents set, and records running starts
- * and stops on disk, so that a later daemon can end them.
+ * and stops, so that a later daemon can end them.
  */
 export function agentRuns(
   stateDir: string,

@@ -3,7 +3,6 @@
  * embedded site has no Pacemaker, so agents find geobooth's own programs under these names (site/agent-tools). These
  * keep the values in a folder, and record the changes for the operation that made them.
  */
-import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -14,6 +13,7 @@ import {
 } from '../../../core/cluster/transition/operation.ts';
 import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import { statePath } from '../../../core/host/state-files.ts';
+import { RUNTIME_MODE, runtimeFolderOf } from './runtime-folder.ts';
 
 export interface AttributeStore {
   /** Prepares one operation: run it with the returned operation and folders. */
@@ -42,8 +42,7 @@ const VALUE_CHARACTERS_MAX = 1024;
  * promotion score only at a start or a change of role. So a resource that is found running keeps its score.
  */
 export function openAttributeStore(stateDir: string, folders: AgentFolders): AttributeStore {
-  const digest = createHash('sha256').update(stateDir).digest('hex').slice(0, 16);
-  const folder = join(folders.runtime, `geobooth-${digest}`);
+  const folder = runtimeFolderOf(stateDir, folders.runtime);
   const values = join(folder, 'attributes');
   const notes = join(folder, 'notes');
   const kept = statePath(stateDir, 'attributes/');
@@ -58,7 +57,7 @@ export function openAttributeStore(stateDir: string, folders: AgentFolders): Att
     return isFresh(notes) && others.every((name) => isFresh(join(values, name)));
   };
   const open = (): boolean =>
-    isMade(folders.runtime, 0o1755) && clear() && isMade(values) && isMade(notes);
+    isMade(folders.runtime, RUNTIME_MODE) && clear() && isMade(values) && isMade(notes);
   let lastNumber = 0;
   return {
     listen: (operation) => {

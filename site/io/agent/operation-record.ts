@@ -1,20 +1,33 @@
 /**
- * Records every running start and stop on disk. If the daemon dies, its agents keep running, and a late start could
+ * Records every running start and stop in a file. If the daemon dies, its agents keep running, and a late start could
  * leave a service running after the next daemon has probed it as stopped. So the next daemon, and the guard before it
  * stops resources, end the recorded operations first.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { uptime } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { signalGroup } from '../../../core/host/process-group.ts';
+import { statePath } from '../../../core/host/state-files.ts';
 import type { Log } from '../../../core/ring/member/ports.ts';
+import { RUNTIME_MODE, runtimeFolderOf } from './runtime-folder.ts';
 
-/** The folder with the records; it may be missing. */
+/** A record is written to the first of these folders that takes it. They may be missing. */
 export interface OperationRecords {
-  readonly folder: string;
+  readonly folders: readonly string[];
 }
+
+/**
+ * The daemon must not wait for a disk, so it prefers the runtime directory. The state directory serves where that is full or belongs to
+ * another user, and has the records of releases before 0.12.0.
+ */
+export const recordsOf = (stateDir: string, runtime: string): OperationRecords => ({
+  folders: [
+    `${runtimeFolderOf(resolve(stateDir), runtime)}.operations`,
+    statePath(stateDir, 'operations/'),
+  ],
+});
 
 interface Recorded {
   readonly pid: number;
@@ -24,29 +37,30 @@ interface Recorded {
   readonly action: string;
 }
 
-/** Creates the folder if it is missing. */
-export function openOperationRecords(folder: string): OperationRecords {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  return { folder };
+interface Found extends Recorded {
+  readonly file: string;
 }
 
 /** Records an operation; returns how to delete the record. Errors are ignored: a full disk must not prevent a stop. */
 export function noteOperation(
-  { folder }: OperationRecords,
+  { folders }: OperationRecords,
   operation: { readonly pid: number; readonly resource: string; readonly action: string },
 ): () => void {
   const startedTicks = startedTicksOf(operation.pid);
   if (startedTicks === null) return () => undefined;
-  const file = join(folder, `${operation.pid}.json`);
   const recorded: Recorded = { ...operation, startedTicks };
-  try {
-    writeFileSync(file, JSON.stringify(recorded), { mode: 0o600 });
-  } catch {
-    return () => undefined;
+  for (const folder of folders) {
+    const file = join(folder, `${operation.pid}.json`);
+    try {
+      mkdirSync(dirname(folder), { recursive: true, mode: RUNTIME_MODE });
+      mkdirSync(folder, { recursive: true, mode: 0o700 });
+      writeFileSync(file, JSON.stringify(recorded), { mode: 0o600 });
+      return () => forget(file);
+    } catch {
+      forget(file);
+    }
   }
-  return () => {
-    forget(file);
-  };
+  return () => undefined;
 }
 
 /** Ignores errors, such as a read-only file system. */
@@ -69,17 +83,17 @@ export interface EndedOperation {
  * `graceMs`. Resolves with the ended operations; never rejects.
  */
 export async function endNotedOperations(
-  { folder }: OperationRecords,
+  { folders }: OperationRecords,
   graceMs: number,
   isMeant: (operation: EndedOperation) => boolean = () => true,
 ): Promise<readonly EndedOperation[]> {
-  const left = readRecords(folder).filter(isMeant);
+  const left = folders.flatMap(readRecords).filter(isMeant);
   const alive = left.filter(isAlive);
   for (const { pid } of alive) signalGroup(pid, 'SIGTERM');
   const deadline = performance.now() + graceMs;
   while (alive.some(isAlive) && performance.now() < deadline) await sleep(20);
   for (const { pid } of alive.filter(isAlive)) signalGroup(pid, 'SIGKILL');
-  const removals = left.map(({ pid }) => forgetLater(join(folder, `${pid}.json`)));
+  const removals = left.map(({ file }) => forgetLater(file));
   await Promise.race([Promise.all(removals), sleep(REMOVAL_MS)]);
   return alive;
 }
@@ -98,11 +112,11 @@ const TICK_MS = 10;
 
 /** Takes over the running operations that `isMeant` selects. Their records are deleted, so that no new daemon ends them. */
 export function adoptOperations(
-  { folder }: OperationRecords,
+  { folders }: OperationRecords,
   isMeant: (operation: EndedOperation) => boolean,
 ): readonly AdoptedOperation[] {
-  const recorded = readRecords(folder).filter(isMeant);
-  for (const { pid } of recorded) void forgetLater(join(folder, `${pid}.json`));
+  const recorded = folders.flatMap(readRecords).filter(isMeant);
+  for (const { file } of recorded) void forgetLater(file);
   return recorded.filter(isAlive).map((one) => ({
     resource: one.resource,
     action: one.action,
@@ -138,14 +152,15 @@ async function forgetLater(file: string): Promise<void> {
   }
 }
 
-function readRecords(folder: string): readonly Recorded[] {
+function readRecords(folder: string): readonly Found[] {
   return readNames(folder).flatMap((name) => {
+    const file = join(folder, name);
     try {
-      const value = JSON.parse(readFileSync(join(folder, name), 'utf8')) as Partial<Recorded>;
+      const value = JSON.parse(readFileSync(file, 'utf8')) as Partial<Recorded>;
       const { pid, startedTicks, resource, action } = value;
       if (!Number.isInteger(pid) || pid === undefined || pid <= 1) return [];
       if (startedTicks === undefined || resource === undefined || action === undefined) return [];
-      return [{ pid, startedTicks, resource, action }];
+      return [{ pid, startedTicks, resource, action, file }];
     } catch {
       return [];
     }

@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KillTarget } from '../../../core/base/kill-target.ts';
 import type { GuardStop } from '../../embedded/contract.ts';
-import { endNotedOperations, type OperationRecords } from '../agent/operation-record.ts';
+import { endNotedOperations, recordsOf } from '../agent/operation-record.ts';
 import {
   canFindUnits,
   identityIn,
@@ -34,7 +34,7 @@ interface MainProcess {
 /** A path on a stalled disk must not delay the stops that follow. */
 const PATH_MS = 200;
 
-export function createKiller(runtime: () => string, records: OperationRecords): Killer {
+export function createKiller(runtime: () => string, stateDir: string): Killer {
   const mains = new Map<string, MainProcess>();
   const reading = new Set<string>();
   const rememberedIdentity = (trait: Trait): string => {
@@ -86,7 +86,7 @@ export function createKiller(runtime: () => string, records: OperationRecords): 
       const killed = await sweep();
       // A start that is under way could launch the service after the first search.
       const ended = await endNotedOperations(
-        records,
+        recordsOf(stateDir, runtime()),
         0,
         ({ resource, action }) =>
           targets.has(resource) && (action === 'start' || action === 'promote'),

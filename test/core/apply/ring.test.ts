@@ -69,6 +69,14 @@ describe('booth.conf', () => {
     ]);
   });
 
+  test('keeps the times of a ticket that is renamed', () => {
+    const { to: text } = ringPlan(web('failover: 5s')).steps[0].action;
+    const renamed = web('was: web, failover: 5s').replace('web:', 'shop:');
+    const { steps } = ringPlan(renamed, everywhere(text), { flushMs: 900 });
+    const [first, second] = steps[0].action.to.match(/short-lease.*/g);
+    expect(second).toBe(first);
+  });
+
   test('keeps comments, defaults, and tickets that were made by hand', () => {
     const config = `${CONFIG.replace('ticket = web', 'ticket = __defaults__\n timeout = 2\nticket = web')}# why\n expire = 70\nticket = mine\n`;
     expect(ringPlan(web('expire: 70s, timeout: 2000ms'), everywhere(config)).steps).toEqual([]);

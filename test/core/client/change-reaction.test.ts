@@ -50,6 +50,16 @@ describe('a client that waits for the outcome of a grant', () => {
     });
   });
 
+  test.each([
+    [false, 'failed'],
+    [true, 'succeeded'],
+  ])('a grant to the holder, as a step of a move: %s, has %s', (isHandedOver, outcome) => {
+    const held = { result: 'overgrant', leader: null, holder: 'b', site: 'b' } as const;
+    expect(reactToAnswer({ ...asked, isHandedOver }, held, { interimAnswers: 0 })).toMatchObject({
+      outcome,
+    });
+  });
+
   test('who waits for the cluster is told how long at most, unless booth answers', () => {
     const waiting = { ...asked, isWaiting: true, isWaitingForCommit: true };
     const pending = { result: 'pending', leader: null, leftMs: 47_200 } as const;

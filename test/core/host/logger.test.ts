@@ -121,6 +121,21 @@ describe('where the log goes', () => {
     closeSync(fd);
   });
 
+  it('writes a file in the background and in order while the daemon has a short lease', async () => {
+    const path = join(folder.path, 'log');
+    const fd = openSync(path, 'a');
+    let hasShortLease = true;
+    const destination = logDestination(fd, () => hasShortLease);
+    destination.write('first\n');
+    hasShortLease = false;
+    destination.write('second\n');
+    expect(readFileSync(path, 'utf8')).not.toContain('second');
+    await destination.flush(60_000);
+    destination.write('third\n');
+    expect(readFileSync(path, 'utf8')).toBe('first\nsecond\nthird\n');
+    closeSync(fd);
+  });
+
   it('survives a descriptor that cannot be written', async () => {
     const path = join(folder.path, 'log');
     closeSync(openSync(path, 'a'));

@@ -126,18 +126,25 @@ describeWith(needs, 'fast failovers and moves', () => {
   );
 
   test(
-    'the disks of all journals stall while the daemons log, and no connection ends',
+    'the disks of all journals stall while the daemons log and a resource restarts, and no connection ends',
     STORY,
     async () => {
       await untilProtected(hosts, one, 5);
+      await hosts.say(
+        one,
+        'geo resource create side ocf:geobooth:dummy state=/run/side op monitor interval=1s --wait',
+      );
       const stall = async () => {
         const thaws = await Promise.all(hostNames.map((host) => hosts.freeze(host, 'system')));
         await Promise.all(
-          hostNames.map((host) => hosts.say(host, 'pkill -USR1 -x boothd; sleep 8')),
+          hostNames.map((host) =>
+            hosts.say(host, 'rm -f /run/side; pkill -USR1 -x boothd; sleep 8'),
+          ),
         );
         await Promise.all(thaws.map((thaw) => thaw()));
       };
       expect(await noticed(stall)).toMatchObject({ errors: [], promotions: 0 });
+      await hosts.say(one, 'geo resource delete side');
     },
   );
 
@@ -147,6 +154,16 @@ describeWith(needs, 'fast failovers and moves', () => {
     const before = await keepers();
     expect(await noticed(() => move().then(move))).toMatchObject({ lost: 0, overlapMs: 0 });
     expect(await keepers()).toEqual(before);
+  });
+
+  test('a move continues if the shutdown of the primary hangs', STORY, async () => {
+    await untilProtected(hosts, one, 5);
+    const hang = () => hosts.say(one, "pkill -STOP -f '^postgres.*background writer'");
+    const seen = await noticed(() => hang().then(move));
+    expect(seen).toMatchObject({ lost: 0, overlapMs: 0, promotions: 1 });
+    expect(seen.pauseMs).toBeLessThan(90_000);
+    await untilProtected(hosts, two, 5);
+    await move();
   });
 
   test('the database does not inherit the priority of the daemon', STORY, async () => {

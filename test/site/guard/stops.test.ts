@@ -42,7 +42,7 @@ const act = (selfFence: readonly string[] | null) =>
       path: '/usr/bin:/bin',
       graceMs: 100,
     },
-    records: { folder: join(folder.path, 'operations') },
+    records: { folders: [join(folder.path, 'operations')] },
     selfFence,
     sinceLeaseEndMs: () => 7,
     log: (message) => said.push(message),

@@ -10,7 +10,7 @@ import type { GuardStop } from '../../../site/embedded/contract.ts';
 import { runGuardStops } from '../../../site/guard/stops.ts';
 import { type AgentFolders, usualFolders } from '../../../core/host/agent-folders.ts';
 import { agentRuns } from '../../../site/io/agent/agent-runs.ts';
-import { endOrphans, openOperationRecords } from '../../../site/io/agent/operation-record.ts';
+import { endOrphans, recordsOf } from '../../../site/io/agent/operation-record.ts';
 import {
   type TemporaryDirectory,
   makeTemporaryDirectory,
@@ -22,7 +22,7 @@ let folders: AgentFolders;
 const pathOf = (name: string): string => join(folder.path, name);
 const ledger = (): readonly string[] =>
   readFileSync(pathOf('ledger'), 'utf8').split('\n').slice(0, -1);
-const records = () => openOperationRecords(pathOf('operations'));
+const records = () => recordsOf(folder.path, pathOf('run'));
 
 /** A `slow` call ignores TERM, and waits up to 30 s for the file `go`. A demote fails. */
 const agent = (): string => `#!/bin/sh

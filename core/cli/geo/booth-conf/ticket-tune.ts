@@ -129,7 +129,7 @@ async function tune(tuning: Tuning, wantedMs: number): Promise<ExitCode> {
       ),
     ]);
   }
-  const isSame = haveSameTimes(tuned, ticket);
+  const isSame = haveSameTimes(tuned, ticket) && !(await hasIgnoredTimes(tuning));
   const edited = await editedFile(tuning, tuned);
   if (!edited.ok) return tellErrors(terminal, edited.error);
   tellErrors(terminal, cautions(tuning, tuned));
@@ -161,6 +161,15 @@ async function tune(tuning: Tuning, wantedMs: number): Promise<ExitCode> {
     ),
   ]);
   return exitCode.partly;
+}
+
+/** Such a line has no effect on the options, but causes a warning until it is removed. */
+async function hasIgnoredTimes({ call, ticket }: Tuning): Promise<boolean> {
+  const { path, bytes } = await call.here.usableFile();
+  const file = { path, bytes: bytes ?? new Uint8Array() };
+  const unused = Object.entries(timeOptions(ticket)).filter(([, value]) => value === '');
+  const edit = updateTicket(file, { name: ticket.name, options: new Map(unused) }, false);
+  return edit.ok && edit.value.bytes.length < file.bytes.length;
 }
 
 const boothMembers = ({ knowledge }: Tuning): readonly string[] =>

@@ -19,6 +19,7 @@ import {
 import { PostgresFailure } from '../server/failure.ts';
 import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
 import { killAll } from '../../../io/kill/kill-all.ts';
+import { STUCK_MS } from '../decide/progress.ts';
 import { shutDown } from '../server/shut-down.ts';
 import {
   endKeeper,
@@ -159,7 +160,9 @@ async function endServer(
   if (!isKeeperPaused) await endKeeper(resource);
   const lost = lostProcesses(resource);
   killAll(() => [...lost, ...lostProcesses(resource)]);
-  if (resource.isPresent) await shutDown(resource, isStalled ? 0 : patience(limitMs));
+  // An asynchronous standby gets the last commits only from a clean shutdown, which is therefore worth the whole wait.
+  const stuckMs = resource.maxLagBytes === null ? STUCK_MS : Infinity;
+  if (resource.isPresent) await shutDown(resource, isStalled ? 0 : patience(limitMs), stuckMs);
 }
 
 /** Returns as soon as the primary has ended, because another site waits for that. The keeper starts the standby. */

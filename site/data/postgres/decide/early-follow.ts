@@ -2,7 +2,8 @@
  * In a move, the former primary connects to the target while that is still being promoted, because the first commit there waits for it.
  *
  * It takes the name for a timeline that does not exist yet (`names.ts`). That is safe because the timeline cannot begin before the end
- * of its own WAL: the target offers the number only after it has replayed that WAL, and skips the number if it may have lost data since.
+ * of its own WAL: the target offers the number only after it has replayed that WAL, and after the ring has reserved the number for this
+ * promotion. A target that starts again, perhaps with older data, gets another number.
  */
 import type { KeeperNote } from '../documents/notes.ts';
 import type { Data } from './facts.ts';
@@ -13,29 +14,26 @@ import { includes, latestTimeline } from './wal.ts';
 
 /** For the note of the target. */
 export function offerIn(round: KeeperRound): Pick<KeeperNote, 'nextTimeline'> {
-  const { ring, data, server, memory } = round;
-  if (ring === null || ring.move?.to !== ring.self.address || 'fault' in data) return {};
-  const own = latestTimeline(data.wal).timeline;
-  const isComing =
-    (ring.holder ?? ring.self) === ring.self &&
-    ring.generation >= own &&
-    (memory.promotion?.timeline ?? ring.generation + 1) === own + 1;
-  return isComing && server?.isStreaming === false && replayLagOf(round) === 0
-    ? { nextTimeline: own + 1 }
+  const { timeline, isReserved } = round.memory.promotion ?? {};
+  return isReserved === true && timeline !== undefined && isWaitingTarget(round)
+    ? { nextTimeline: timeline }
     : {};
 }
 
-/** An earlier keeper of this site may have offered the next number together with WAL that the data now lacks. */
-export const mustSkipTimeline = ({ memory }: KeeperRound, ring: RingRecord): boolean =>
-  ring.isWaived ||
-  (memory.isUnproven &&
-    ring.others.some(
-      ({ isBehind, note }) => !isBehind && note?.answers !== memory.promotion?.question,
-    ));
+/** The former holder has let go, and this site has replayed all that it got from there. */
+function isWaitingTarget(round: KeeperRound): boolean {
+  const { ring, server } = round;
+  if (ring === null || ring.move?.to !== ring.self.address) return false;
+  return (
+    (ring.holder ?? ring.self) === ring.self &&
+    server?.isStreaming === false &&
+    replayLagOf(round) === 0
+  );
+}
 
 /** Connects or disconnects the standby. True: it has nothing else to do until the target is promoted. */
 export function isAheadOfMove(round: KeeperRound, ring: RingRecord, data: Data): boolean {
-  if (offerIn(round).nextTimeline === undefined) return followTarget(round, ring, data);
+  if (!isWaitingTarget(round)) return followTarget(round, ring, data);
   // Otherwise the target would connect to the former primary again, once that runs as a standby.
   if (round.server?.following) begin(round, { kind: 'follow', following: null });
   return true;

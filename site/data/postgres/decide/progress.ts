@@ -4,7 +4,7 @@ import { unansweredSites } from './promotion.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 
 /** This leaves the cluster time to notice the failure within a minute. */
-const STUCK_MS = 45_000;
+export const STUCK_MS = 45_000;
 
 /** Why the cluster has to restart the resource; null: nothing is stuck. */
 export function failureOfProgress(round: KeeperRound, isPromoting: boolean): string | null {

@@ -7,7 +7,6 @@
  * 4. The standby is promoted. A primary that was stopped cleanly starts directly, because every recovery empties the unlogged tables.
  */
 import { floorText, floorToContinue, meetsFloor } from './data-floor.ts';
-import { mustSkipTimeline } from './early-follow.ts';
 import type { Data } from './facts.ts';
 import type { Promotion } from './memory.ts';
 import { notePromotion } from './outcomes.ts';
@@ -145,17 +144,13 @@ function reservedTimeline(
     begin(round, { kind: 'find-timeline', after: own });
     return null;
   }
-  const next = nextTimeline(round, ring, Math.max(newestTimeline, archivedTimeline ?? 0));
+  const next =
+    Math.max(newestTimeline, ring.generation, archivedTimeline ?? 0) +
+    (ring.isProvisional ? PROVISIONAL_STEP : 1);
   const value = isValid ? timeline : isDirect ? own : next;
   notePromotion(round, { timeline: value, isReserved: false, isFloorStored: false });
   changeRecord(round, ring, { kind: 'generation', value });
   return null;
-}
-
-function nextTimeline(round: KeeperRound, ring: RingRecord, lastKnown: number): number {
-  const { generation, isProvisional } = ring;
-  if (isProvisional) return Math.max(lastKnown, generation) + PROVISIONAL_STEP;
-  return Math.max(lastKnown, generation + Number(mustSkipTimeline(round, ring))) + 1;
 }
 
 /** A former primary records that it continues. A waiver must last until the promotion, and any new floor would end it. */

@@ -67,7 +67,7 @@ export const KeeperNote = Type.Object({
   host: Type.Optional(Type.String()),
   /** Present while it does not grow, and with an answer. A site that is behind shows it only once it has replayed all of it. */
   wal: Type.Optional(Wal),
-  /** The target of a move has replayed all of `wal`, and expects to continue it on this timeline. */
+  /** The target of a move has replayed all of `wal`, and has reserved this timeline to continue it. */
   nextTimeline: Type.Optional(Type.Integer()),
   /** The last timelines that its site has begun with every acknowledged commit. */
   losslessTimelines: Type.Optional(Type.Array(Type.Integer())),

@@ -48,13 +48,19 @@ import { checkPolicy, controlAccess, newAccessControl } from './access-control.t
 
 const RETRY_MS = 500;
 
+/** The agent replaces its shell with a program, and a process has no command line during that moment. */
+function isPromoteAction(pid: number): boolean {
+  const line = processFile(pid, 'cmdline');
+  return line === '' ? /^VmSize:/m.test(processFile(pid, 'status')) : line.endsWith('\0promote\0');
+}
+
 function intentOf(resource: Resource): KeeperFacts['intent'] {
   const phase = readRuntimeFile(resource, 'phase');
   if (phase === null) return 'stopped';
   if (phase === 'promoted') return 'primary';
   const [, pid] = /^promote (\d+)$/.exec(phase) ?? [];
   if (pid === undefined) return 'standby';
-  if (processFile(Number(pid), 'cmdline').endsWith('\0promote\0')) return 'promote';
+  if (isPromoteAction(Number(pid))) return 'promote';
   // The action may have succeeded between the two reads.
   return readRuntimeFile(resource, 'phase') === phase ? 'standby' : intentOf(resource);
 }

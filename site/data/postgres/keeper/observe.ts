@@ -23,7 +23,7 @@ import { diskProbe, type DiskProbe } from './disk-probe.ts';
 import { followingOf, isStartedByOldRelease } from './following.ts';
 import { inspector, type Inspected, type InspectionTarget } from './inspect.ts';
 import { dataReader, faultOfData, unusableData, type DataQuestion } from '../server/read-data.ts';
-import { recoveryProgress } from './recovery-progress.ts';
+import { recoveryProgress } from '../server/work-done.ts';
 import { localSession, type Activity, type LocalSession } from './session.ts';
 import { isAbove, isStartedWithSlot, type StartedServer } from './start-server.ts';
 import { pageHeaderBytes, roundedDown } from '../server/wal-scan.ts';

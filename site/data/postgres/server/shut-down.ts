@@ -12,6 +12,7 @@ import {
   type Server,
 } from './server.ts';
 import { PostgresFailure } from './failure.ts';
+import { stallWatch } from './work-done.ts';
 
 /** A shutdown waits for every client of replication to confirm all WAL, but only the other sites need it now. */
 const OTHER_CLIENTS_MS = 2000;
@@ -21,10 +22,14 @@ const IMMEDIATE_MS = 500;
 const KILL_MS = 1000;
 const CHECK_MS = 5;
 
-/** A fast shutdown sends all WAL to the standbys. If it takes longer than `patienceMs`, the server is ended without that. */
-export async function shutDown(server: Server, patienceMs: number): Promise<void> {
+/** A fast shutdown sends all WAL to the standbys. If it takes longer than `patienceMs`, or stands still for `stuckMs`, the server is ended without that. */
+export async function shutDown(
+  server: Server,
+  patienceMs: number,
+  stuckMs: number = Infinity,
+): Promise<void> {
   // The owner can make the files of the server unreadable, which must not prevent its end.
-  if (patienceMs > 0) await askToEnd(server, patienceMs).catch(() => undefined);
+  if (patienceMs > 0) await askToEnd(server, patienceMs, stuckMs).catch(() => undefined);
   const isGone = (): boolean => {
     const left = processesOf(server);
     for (const one of left) signal(one, 'SIGKILL');
@@ -36,7 +41,7 @@ export async function shutDown(server: Server, patienceMs: number): Promise<void
     );
 }
 
-async function askToEnd(server: Server, patienceMs: number): Promise<void> {
+async function askToEnd(server: Server, patienceMs: number, stuckMs: number): Promise<void> {
   const { pid } = postmasterOf(server) ?? {};
   if (pid === undefined) return;
   const isDown = (): boolean => hasEnded(pid);
@@ -46,9 +51,11 @@ async function askToEnd(server: Server, patienceMs: number): Promise<void> {
   if (await waitFor(isDown, within(OTHER_CLIENTS_MS), CHECK_MS)) return;
   for (const other of processesTitled(server, new RegExp(`: walsender (?!${ROLE} )`)))
     signal(other, 'SIGTERM');
+  const isStuck = stallWatch(pid, stuckMs);
   await waitFor(
     () =>
       isDown() ||
+      isStuck() ||
       (readControl(server).state === 'shut down' &&
         processesTitled(server, /: (?:walsender|checkpointer)/).length === 0),
     within(Infinity),

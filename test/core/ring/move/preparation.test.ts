@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
 import type { MoveOrder } from '../../../../core/ring/move/model.ts';
 import { CLIENTS_MS } from '../../../../core/ring/move/await-clients.ts';
+import { lossesOfMove } from '../../../../core/ring/move/preparation.ts';
 import { order, PlayedRing } from './played-ring.ts';
 import { newMove, stepMove } from '../../../../core/ring/move/step.ts';
 
@@ -84,3 +85,10 @@ test.each([
     });
   },
 );
+
+test.each([
+  ['database-misconfigured', 1],
+  ['resource-failed', 0],
+])('%s at the holder gives %i warnings', (code, count) => {
+  expect(lossesOfMove({ obstacles: [{ code, message: 'x' }] })).toHaveLength(count);
+});

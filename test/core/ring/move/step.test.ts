@@ -207,6 +207,14 @@ describe('a move', () => {
     expectEnd(ring, 'returned', 'from');
   });
 
+  test('whose target dies during the stops leaves the ticket at home', () => {
+    const ring = new PlayedRing();
+    ring.run('standby');
+    ring.sites.to.isUp = false;
+    expectEnd(ring, 'returned', 'from');
+    expect(ring.asked).toEqual(['standby A', 'unstandby A']);
+  });
+
   test.each(stages)('whose holder dies while it is at "%s" gets to the target', (stage) => {
     const ring = new PlayedRing();
     ring.run(stage);

@@ -80,6 +80,8 @@ test.each([
   ['\t# geobooth:short-lease="10"\r', 10_000, []],
   ['# short-lease = 10', undefined, []],
   ['#geobooth: any other remark', undefined, []],
+  ['#geobooth: short_lease = 10', undefined, ['config-unknown-key']],
+  ['#Geobooth short-lease = 10', undefined, ['config-unknown-key']],
   ['short-lease = 10', undefined, ['config-unknown-key']],
   ['#geobooth: short-lease = 30', undefined, ['config-short-lease-ignored']],
   ['#geobooth: short-lease = 9', undefined, ['config-short-lease-ignored']],
@@ -136,6 +138,7 @@ test('the options of an earlier release still count as tuned, until the ticket i
   const later = tunedOptions(earlier, usual, 5000) ?? expect.unreachable();
   expect(later.shortRenewalMs).toBe(200);
   expect(isTunedTo(later, mixed, 5000)).toBe(false);
+  expect(effectOf(later, mixed)).toEqual(effectOf({ ...later, shortRenewalMs: undefined }, mixed));
 });
 
 test.each([

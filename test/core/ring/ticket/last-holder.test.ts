@@ -13,7 +13,7 @@ test.each([
   (_, unmarked, releases) => {
     const durable = durableOf(granted({ config }).state());
     const on = bench({ config, unmarked });
-    on.pause(durable.lease!.until - on.nowMs() - 1000);
+    on.pause(durable.lease.until - on.nowMs() - 1000);
     startFresh(on, durable, { granted: true, owner: A.id, term: 1 });
     voteFor(on, B);
     on.wait(1000);
@@ -33,7 +33,7 @@ test('after a reboot, it stands as soon as the other site has answered', () => {
   const answer = {
     command: 'my-index',
     request: 'status',
-    options: on.state().startUp!.nonce,
+    options: on.state().startUp.nonce,
     term: 1,
     leader: A.id,
     validForMs: 40_000,

@@ -46,7 +46,7 @@ function diskOf(on: Bench) {
   let stored: StoredAhead = [];
   return {
     records: () => stored,
-    flush: () => void (stored = afterWrite(stored, stored.at(-1)!)),
+    flush: () => void (stored = afterWrite(stored, stored.at(-1))),
     take: (effects: readonly TicketEffect[]) =>
       effects.flatMap((effect) => {
         if (effect.kind !== 'persist') return [];
@@ -136,13 +136,13 @@ test('R27: every record that a restart may find keeps what was promised, and no 
         renew(step);
         for (const record of disk.records()) {
           const { promise, gate } = withoutLead(
-            readRecord(ticketEntry('db', record))!,
+            readRecord(ticketEntry('db', record)),
             on.context().now,
           );
-          expect(promise?.until).toBeGreaterThanOrEqual(on.state().promise!.until);
-          expect(promise?.until).toBeLessThanOrEqual(on.nowMs() + promise!.spanMs);
+          expect(promise?.until).toBeGreaterThanOrEqual(on.state().promise.until);
+          expect(promise?.until).toBeLessThanOrEqual(on.nowMs() + promise.spanMs);
           expect(gate.declarations[0]?.until).toBeGreaterThanOrEqual(
-            on.state().gate.declarations[0]!.until,
+            on.state().gate.declarations[0].until,
           );
         }
       }
@@ -153,12 +153,12 @@ test('R27: every record that a restart may find keeps what was promised, and no 
 
 test('R27: a restart shortens the stored promise to one lease, and an earlier release keeps all of it', () => {
   const { on, disk } = follower();
-  const { isAhead, ...entry } = ticketEntry('db', disk.records()[0]!);
+  const { isAhead, ...entry } = ticketEntry('db', disk.records()[0]);
   const leftMs = [{ ...entry, isAhead }, entry].map((one) => {
     const restarted = bench({ config, self: C });
     restarted.pause(on.nowMs() - restarted.nowMs());
-    startFresh(restarted, readRecord(one)!);
-    return restarted.state().promise!.until - on.nowMs();
+    startFresh(restarted, readRecord(one));
+    return restarted.state().promise.until - on.nowMs();
   });
   expect(leftMs).toEqual([SHORT_MS, SHORT_MS + LONG_MS]);
 });
@@ -180,7 +180,7 @@ test.each([
   ['beside booth', { config, unmarked: [C] }],
 ])('R27: %s, each renewal waits for the disk', (_, options) => {
   const on = granted(options);
-  const effects = on.wait(on.state().nextRenewalAt! - on.nowMs());
+  const effects = on.wait(on.state().nextRenewalAt - on.nowMs());
   expect(sent(effects, 'heartbeat')).toMatchObject([{ result: 'success' }]);
   expect(effects.filter((one) => 'aheadMs' in one)).toEqual([]);
 });

@@ -38,6 +38,12 @@ test.each([
   ['the same', ring, ring, []],
   ['a ticket more', ring, `${ring}ticket = "web"\n`, ['line 5 "ticket = "web""']],
   ['a line less', ring, ring.replace('  expire = 60\n', ''), ['without "expire = 60"']],
+  [
+    'an option that booth takes for a comment',
+    `${ring}#geobooth: short-lease = 4\n`,
+    `${ring}# a note\n`,
+    ['without "#geobooth: short-lease = 4"'],
+  ],
   ['only an empty line more', ring, `\n${ring}`, []],
 ])('%s', (_, before, after, lines) => {
   expect(changedLines(before, after)).toEqual(lines);

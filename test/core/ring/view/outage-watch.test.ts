@@ -83,6 +83,15 @@ test.each<[string, KnowledgePlan[], number, string, boolean]>([
   ]);
 });
 
+test('a failover that ends while the last report of the dead holder is recent is no restart', () => {
+  const { members, ...after } = at(1, again);
+  const dead = { ...at(2).members?.[2], report: { announcesChanges: true } };
+  const whyAfter = (plan: KnowledgePlan) => outagesIn([at(2), plan]).at(-1)?.fields['why'];
+  expect(whyAfter({ ...after, members: { ...members, 2: dead } })).toBe(
+    '192.0.2.12 stopped answering',
+  );
+});
+
 test('a fault that a keeper reports late counts from its start, and is not planned even while a command runs', () => {
   const suspended = at(1, { isUnpromoted: true, wrong: 'hangs', faultEpochMs: START + 4000 });
   const events = outagesIn([at(1), at(1), suspended, at(1)], 'geo apply');

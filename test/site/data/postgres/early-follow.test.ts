@@ -4,29 +4,28 @@ import { END, type KeeperScene, keeperWith, primaryAtB, walUntil } from './keepe
 
 const following = { host: 'B', name: `${slotName('A')}_3` };
 
-const asTarget = ({ ring, server, ...rest }: KeeperScene) =>
-  keeperWith('standby')(
-    {
-      ring: { holder: null, move: { id: 'm', from: 'B', to: 'A' }, ...ring },
-      server: { isStreaming: false, ...server },
-      ...rest,
-    },
-    0,
-  );
+const move = { id: 'm', from: 'B', to: 'A' };
 
-test('the target of a move offers its next timeline, and leaves the former primary', () => {
-  const { note, actions } = asTarget({});
-  expect(note).toMatchObject({ nextTimeline: 3, wal: { end: END } });
+test('the target of a move leaves the former primary, and offers no timeline without the ticket', () => {
+  const scene = { ring: { holder: null, move }, server: { isStreaming: false } };
+  const { note, actions } = keeperWith('standby')(scene, 0);
+  expect(note.nextTimeline).toBeUndefined();
   expect(actions).toContainEqual({ kind: 'follow', following: null });
 });
 
-test.each<[string, KeeperScene]>([
-  ['while it streams', { server: { isStreaming: true } }],
-  ['before it has replayed its WAL', { session: { recordLsn: END - 8 } }],
-  ['if that number is taken', { ring: { generation: 3 } }],
-  ['without a move', { ring: { move: null } }],
-])('it offers none %s', (_, scene) => {
-  expect(asTarget(scene).note.nextTimeline).toBeUndefined();
+test.each<[string, KeeperScene, number | undefined]>([
+  ['once the ring has reserved it', {}, 3],
+  ['but not one that it had reserved before a restart', { ring: { generation: 3 } }, 4],
+  [
+    'unless the reservation fails',
+    { results: { 'change-record': { failure: 'no quorum' } } },
+    undefined,
+  ],
+  ['unless it has WAL to replay', { session: { recordLsn: END - 8 } }, undefined],
+  ['only in a move', { ring: { move: null } }, undefined],
+])('the target offers its next timeline %s', (_, { ring, ...rest }, timeline) => {
+  const { note } = keeperWith('promote')({ ring: { move, ...ring }, ...rest });
+  expect(note.nextTimeline).toBe(timeline);
 });
 
 test.each<[string, KeeperScene, boolean]>([
@@ -61,7 +60,8 @@ test.each([
   expect(keeperWith('standby')(scene).done).toEqual(done);
 });
 
-test('a restarted server skips the next number while a current site is silent', () => {
+// A restore from streamed WAL would stop at a skipped number.
+test('a restarted server takes the next number although a current site is silent', () => {
   const { actions } = keeperWith('promote')({ other: { isAlive: false, note: null } });
-  expect(actions.at(-1)).toMatchObject({ kind: 'promote', timeline: 4 });
+  expect(actions.at(-1)).toMatchObject({ kind: 'promote', timeline: 3 });
 });

@@ -19,7 +19,6 @@ import { setOwnLines } from '../../../../site/data/postgres/server/replication-s
 import { processesIn } from '../../../../site/data/postgres/server/server.ts';
 import { shutDown } from '../../../../site/data/postgres/server/shut-down.ts';
 import type { GuardStop } from '../../../../site/embedded/contract.ts';
-import { openOperationRecords } from '../../../../site/io/agent/operation-record.ts';
 import { createKiller } from '../../../../site/io/kill/killer.ts';
 import { describeWith } from '../../../support/requirements.ts';
 import { makeUserFolder, OTHER, USER } from '../../../support/user-folder.ts';
@@ -102,7 +101,7 @@ describeWith(['linux', 'root'], 'the owner of a server', () => {
     redirect('../other');
     expect(lostProcesses(resource())).toEqual([own]);
     await shutDown(server, 100);
-    const killer = createKiller(() => at('run'), openOperationRecords(at('operations')));
+    const killer = createKiller(() => at('run'), at('state'));
     expect(await killer.kill([stopOf(pgdata)])).toEqual([]);
     expect(processesIn(at('other'))).toEqual([foreign]);
   });
@@ -112,9 +111,7 @@ describeWith(['linux', 'root'], 'the owner of a server', () => {
     await start(pgdata, USER);
     execFileSync('mkfifo', ['-m', '666', at('home/data/postmaster.pid')]);
     expect(lostProcesses(resource())).toEqual([]);
-    await createKiller(() => at('run'), openOperationRecords(at('operations'))).watch([
-      stopOf(pgdata),
-    ]);
+    await createKiller(() => at('run'), at('state')).watch([stopOf(pgdata)]);
     await shutDown(server, 100);
     expect(processesIn(pgdata)).toEqual([]);
   });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { identityOfProgram } from '../../../../site/data/postgres/agent/keeper-process.ts';
 import { runTransfer } from '../../../../site/data/postgres/copy/progress.ts';
-import { workWithPrograms } from '../../../../site/data/postgres/keeper/recovery-progress.ts';
+import { stallWatch, workWithPrograms } from '../../../../site/data/postgres/server/work-done.ts';
 import { runAsOwner } from '../../../../site/data/postgres/server/programs.ts';
 import { childrenOf, processFile } from '../../../../site/data/postgres/server/server.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
@@ -90,4 +90,12 @@ test('an upgrade is noticed even if the new program has the inode of the old one
   expect(identityOfProgram(program)).toBe(before);
   writeFileSync(program, 'newer');
   expect(identityOfProgram(program)).not.toBe(before);
+});
+
+test('processes that only sleep count as stalled after the limit', async () => {
+  const { pid } = spawn('sh', ['-c', 'sleep 60; true'], { detached: true });
+  onTestFinished(() => void process.kill(-pid, 'SIGKILL'));
+  const [soon, late] = [stallWatch(pid, 500), stallWatch(pid, 60_000)];
+  await expect.poll(soon, { timeout: 10_000 }).toBe(true);
+  expect(late()).toBe(false);
 });

@@ -56,7 +56,7 @@ test.each<[string, KeeperScene, number]>([
   [
     'below the floor after a forced grant',
     { session: { recordLsn: END - 8 }, data: { wal: walUntil(END - 8) }, ring: { isWaived: true } },
-    4,
+    3,
   ],
   [
     'although a site that is behind has more WAL',

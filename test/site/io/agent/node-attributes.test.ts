@@ -8,7 +8,6 @@ import type {
 import { type AgentFolders, usualFolders } from '../../../../core/host/agent-folders.ts';
 import { agentRuns } from '../../../../site/io/agent/agent-runs.ts';
 import { openAttributeStore } from '../../../../site/io/agent/node-attributes.ts';
-import { openOperationRecords } from '../../../../site/io/agent/operation-record.ts';
 import { describeWith } from '../../../support/requirements.ts';
 import {
   type TemporaryDirectory,
@@ -32,7 +31,7 @@ async function runAll(
   changes: OperationChanges = {},
 ): Promise<readonly OperationOutcome[]> {
   const stateDir = join(folder.path, 'state');
-  const runs = agentRuns(stateDir, folders, openOperationRecords(join(stateDir, 'operations')));
+  const runs = agentRuns(stateDir, folders, { folders: [] });
   const outcomes: OperationOutcome[] = [];
   for (const [index, action] of actions.entries()) {
     const outcome = await new Promise<OperationOutcome>((done) => {

@@ -6,7 +6,7 @@ import {
   type OperationRecords,
   endNotedOperations,
   noteOperation,
-  openOperationRecords,
+  recordsOf,
 } from '../../../../site/io/agent/operation-record.ts';
 import {
   type TemporaryDirectory,
@@ -19,7 +19,8 @@ let records: OperationRecords;
 
 beforeEach(async () => {
   folder = await makeTemporaryDirectory('operations');
-  records = openOperationRecords(join(folder.path, 'operations'));
+  records = recordsOf(folder.path, join(folder.path, 'run'));
+  mkdirSync(records.folders[0], { recursive: true });
 });
 afterEach(() => folder.remove());
 
@@ -41,7 +42,7 @@ it('a noted operation that is still under way is ended, with its whole group', a
     { resource: 'web', action: 'start' },
   ]);
   expect(await ended).toBe('SIGTERM');
-  expect(readdirSync(records.folder)).toEqual([]);
+  expect(readdirSync(records.folders[0])).toEqual([]);
 });
 
 it('one that ignores TERM is killed', async () => {
@@ -62,26 +63,26 @@ it('only what is meant is ended', async () => {
 });
 
 it('a process that only has the pid of a noted one is left alone', async () => {
-  const file = join(records.folder, `${process.pid}.json`);
+  const file = join(records.folders[0], `${process.pid}.json`);
   const stale = { pid: process.pid, startedTicks: '1', resource: 'web', action: 'start' };
   writeFileSync(file, JSON.stringify(stale));
-  writeFileSync(join(records.folder, '77.json'), 'no json');
+  writeFileSync(join(records.folders[0], '77.json'), 'no json');
   expect(await endNotedOperations(records, 100)).toEqual([]);
 });
 
 it('the note is gone when the operation has ended', async () => {
   const { pid, ended } = begin('sleep 0.05');
   const forget = noteOperation(records, { pid, resource: 'web', action: 'start' });
-  expect(readdirSync(records.folder)).toEqual([`${pid}.json`]);
+  expect(readdirSync(records.folders[0])).toEqual([`${pid}.json`]);
   await ended;
   forget();
-  expect(readdirSync(records.folder)).toEqual([]);
+  expect(readdirSync(records.folders[0])).toEqual([]);
 });
 
 it('a note that cannot be taken away hinders nobody', async () => {
   const { pid, ended } = begin('sleep 0.05');
   const forget = noteOperation(records, { pid, resource: 'web', action: 'start' });
-  const file = join(records.folder, `${pid}.json`);
+  const file = join(records.folders[0], `${pid}.json`);
   rmSync(file);
   mkdirSync(file);
   await ended;
@@ -89,5 +90,17 @@ it('a note that cannot be taken away hinders nobody', async () => {
 });
 
 it('where no folder of notes is, nothing is under way', async () => {
-  expect(await endNotedOperations({ folder: join(folder.path, 'none') }, 100)).toEqual([]);
+  expect(await endNotedOperations({ folders: [join(folder.path, 'none')] }, 100)).toEqual([]);
 });
+
+it.each([true, false])(
+  'with a usable runtime directory (%s), the state directory is left alone',
+  async (isUsable) => {
+    const { pid, ended } = begin('sleep 60; true');
+    const used = isUsable ? records : recordsOf(folder.path, '/dev/null');
+    noteOperation(used, { pid, resource: 'web', action: 'start' });
+    expect(existsSync(join(folder.path, 'operations'))).toBe(!isUsable);
+    await endNotedOperations(records, 1000);
+    expect(await ended).toBe('SIGTERM');
+  },
+);

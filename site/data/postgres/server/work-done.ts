@@ -1,5 +1,5 @@
-/** Observes whether a start or a promotion advances. The server answers no query meanwhile, so its processes have to show that. */
-import { childrenOf, processesTitled, processFile, type Server } from '../server/server.ts';
+/** Observes whether a start, a promotion or a shutdown advances. The server answers no query meanwhile, so its processes have to show that. */
+import { childrenOf, processesTitled, processFile, type Server } from './server.ts';
 
 const EVERY_MS = 1000;
 /** A recovery that only waits still logs, and polls for files. It needs many minutes to use this much. */
@@ -39,5 +39,24 @@ export function recoveryProgress(server: Server): (postmaster: number) => string
     const text = (workers.length > 0 ? workers : [postmaster]).map(workWithPrograms).join(' ');
     last = { text, atMs: performance.now() };
     return text;
+  };
+}
+
+/** The position in the title of a sender. */
+const SENT = /\b[0-9A-F]+\/[0-9A-F]+\b/;
+
+/** Returns a function that says whether the processes of the server have done no work for that long. */
+export function stallWatch(postmaster: number, limitMs: number): () => boolean {
+  let [work, sinceMs, checkedMs] = ['', performance.now(), -Infinity];
+  return () => {
+    if (performance.now() - checkedMs < EVERY_MS) return false;
+    checkedMs = performance.now();
+    // The postmaster itself is kept busy by the clients that it refuses, and a sender only reads from the cache.
+    const present = (childrenOf(postmaster) ?? [])
+      .map((pid) => `${workWithPrograms(pid)}${SENT.exec(processFile(pid, 'cmdline'))?.[0] ?? ''}`)
+      .filter((one) => /[1-9]/.test(one))
+      .join(' ');
+    if (present !== work) [work, sinceMs] = [present, checkedMs];
+    return checkedMs - sinceMs >= limitMs;
   };
 }
