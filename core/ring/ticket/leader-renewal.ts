@@ -7,7 +7,16 @@ import { after, msBetween, type Instant } from '../../base/instant.ts';
 import type { Reason } from '../wire/message.ts';
 import { ownPromise } from './lease-length.ts';
 import type { Lease } from './state.ts';
-import { nameOf, type Turn, change, persist, persistRenewal, tell } from './turn.ts';
+import {
+  isWholeRingMarked,
+  nameOf,
+  type Turn,
+  change,
+  persist,
+  persistRenewal,
+  tell,
+} from './turn.ts';
+import { longestElectionMs } from './election.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import { leaseEnd, leftMs, nextRenewal, surrenderAt, valuesOfRound } from './lease-times.ts';
@@ -178,13 +187,17 @@ export function onHeartbeatRefused(turn: Turn, message: PeerMessage): void {
 /** The leader stands for election again, in a higher term than `term`. */
 export function standAbove(turn: Turn, term: number): void {
   const { state, context } = turn;
+  // Elections that last their full time (R12) overlap. Two sites that do not hear each other would outbid each other for ever,
+  // so one without a lease lets the rival finish.
+  const yields = state.lease === null && !isWholeRingMarked(context);
+  const waitMs = yields ? longestElectionMs(context.config) + context.config.timeoutMs : 0;
   change(turn, {
-    role: 'candidate',
+    role: yields ? 'follower' : 'candidate',
     term,
     isTermContested: true,
     round: null,
     nextRenewalAt: null,
-    plannedElection: { at: context.now, reason: nextReason(turn) },
+    plannedElection: { at: after(context.now, waitMs), reason: nextReason(turn) },
   });
   // Acks of this round do not count any more, so without a lease this site is free to follow another one.
   if (state.lease === null) dropOwnPromise(turn);

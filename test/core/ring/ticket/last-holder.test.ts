@@ -40,3 +40,26 @@ test('after a reboot, it stands as soon as the other site has answered', () => {
   } as const;
   expect(sent(on.hear(B, answer), 'req-vote')).toHaveLength(1);
 });
+
+test('a winner that was outbid during a full-length election lets its rival finish', () => {
+  const on = bench({ config, unmarked: [B] });
+  const durable = durableOf(granted({ config }).state());
+  on.pause(200_000);
+  startFresh(on, durable);
+  confirm(on);
+  const until = (role: string) => {
+    for (let steps = 0; steps < 2000 && on.state().role !== role; steps += 1) on.wait(50);
+    expect(on.state().role).toBe(role);
+  };
+  until('candidate');
+  voteFor(on, C);
+  until('leader');
+  const outbid = on.hear(C, {
+    command: 'rejected',
+    request: 'heartbeat',
+    result: 'term-outdated',
+    term: on.state().term + 1,
+  });
+  expect(sent([...outbid, ...on.wait(2999)], 'req-vote')).toEqual([]);
+  expect(sent(on.wait(1), 'req-vote')).toHaveLength(1);
+});
