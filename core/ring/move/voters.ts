@@ -19,13 +19,19 @@ export function missingVotes(
   // Each end of a path probes it by itself, so one may know of a block seconds before the other.
   const isBlocked = ({ address, seen }: Seen['others'][number]): boolean =>
     seen.udpBlockedTo?.includes(order.to) === true || to.udpBlockedTo?.includes(address) === true;
-  const absent = members.filter((one) => !canVote(one.seen) || isBlocked(one));
+  const whyNot = (one: Seen['others'][number]): string | null => {
+    if (!canVote(one.seen)) return absenceOf(one.seen);
+    if (one.seen.outsiders?.includes(order.to) === true)
+      return 'a change of members has to end first';
+    return isBlocked(one) ? `UDP packets do not pass between it and ${order.to}` : null;
+  };
+  const absent = members.flatMap((one) => {
+    const why = whyNot(one);
+    return why === null ? [] : `${one.address}: ${why}`;
+  });
   const voters = 1 + members.length - absent.length;
   if (voters >= quorum) return [];
-  const noUdp = `UDP packets do not pass between it and ${order.to}`;
-  const reasons = absent
-    .map(({ address, seen }) => `${address}: ${canVote(seen) ? noUdp : absenceOf(seen)}`)
-    .join('; ');
+  const reasons = absent.join('; ');
   return [
     `only ${String(voters)} members can vote for ${order.to}, ${String(quorum)} are needed (${reasons})`,
   ];

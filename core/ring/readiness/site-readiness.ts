@@ -20,6 +20,8 @@ import { isOnlyPartOf, untiedHere } from './tied-resources.ts';
 export type SiteObservation = TicketAtMember & {
   /** The members whose UDP path it has found blocked; absent: none. */
   readonly udpBlockedTo?: readonly string[];
+  /** The members that get no vote from it because of a change of members (R18); absent: none. */
+  readonly outsiders?: readonly string[];
 };
 
 type TicketAtMember =
@@ -182,8 +184,14 @@ export function observationIn(
   epochMs = Infinity,
 ): SiteObservation {
   const udpBlockedTo = udpBlockedIn(report);
-  const seen = ticketAtMember(report, name, epochMs);
-  return udpBlockedTo.length === 0 ? seen : { ...seen, udpBlockedTo };
+  const outsiders = report.heard.flatMap(({ address, isOutsider }) =>
+    isOutsider === true ? address : [],
+  );
+  return {
+    ...ticketAtMember(report, name, epochMs),
+    ...(udpBlockedTo.length === 0 ? {} : { udpBlockedTo }),
+    ...(outsiders.length === 0 ? {} : { outsiders }),
+  };
 }
 
 function ticketAtMember(report: MemberReport, name: string, epochMs: number): TicketAtMember {

@@ -101,8 +101,7 @@ export const promises: CheckerKind = {
     /** The holder gives the ticket away itself, in the term of the promise; it may hold anew in a later one. */
     const onHeard = (host: string, message: RingMessage): void => {
       const { command, leader, ticket, from, term } = message;
-      // A member may take a revoke without acknowledging it (R7, R18).
-      if (command !== 'revoke' && (command !== 'vote-for' || leader !== null)) return;
+      if (command !== 'vote-for' || leader !== null) return;
       const key = termOf(host, from, message);
       if (!givenAwayAtMs.has(key)) givenAwayAtMs.set(key, nowMs());
       const before = promised.get(`${host} ${ticket}`);

@@ -67,6 +67,18 @@ describe('a move to a site that cannot get the ticket yet', () => {
     expectEnd(ring, 'succeeded', 'to');
   });
 
+  test('waits while a change of members denies the target a vote that it needs', () => {
+    const ring = new PlayedRing();
+    const arbitrator = (...outsiders: string[]) =>
+      ({ address: 'C', seen: { kind: 'mute', reason: '', outsiders } }) as const;
+    ring.quorum = 3;
+    ring.others = [arbitrator('B')];
+    stepFor(ring, 5000);
+    expect(ring.asked).toEqual([]);
+    ring.others = [arbitrator('D')];
+    expectEnd(ring, 'succeeded', 'to');
+  });
+
   test('waits for the third vote in a ring of five', () => {
     const ring = new PlayedRing();
     const down = { address: 'D', seen: { kind: 'silent', reason: 'no connection' } } as const;
