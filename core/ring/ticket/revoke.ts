@@ -185,6 +185,8 @@ function recordRevoke(turn: Turn, message: PeerMessage): void {
   if (!isOperatorGranting) abandonElection(turn);
   else if (isOvertaken) loseElection(turn, message.term, 'a term up to this one was revoked');
   const successor = context.config.mode === 'automatic' ? successorIn(message) : null;
+  // R18: the holder that has this member's promise may hand over, although that ends the promise.
+  const isSupported = successor !== null && !isOutsider(turn, message.from);
   turn.why =
     successor === null
       ? `an operator revoked it at ${nameOf(context, message.from)}`
@@ -206,12 +208,14 @@ function recordRevoke(turn: Turn, message: PeerMessage): void {
   }
   commitFollowing(turn);
   persist(turn);
-  acknowledge(turn, message);
+  acknowledge(turn, message, isSupported);
 }
 
-function acknowledge(turn: Turn, message: PeerMessage): void {
-  // R7: this member may have followed a later holder and forgotten it. R18: the ring may have other members now.
-  if (isAbstaining(turn.state, turn.context.now) || isOutsider(turn, message.from)) return;
+function acknowledge(turn: Turn, message: PeerMessage, isSupported = false): void {
+  // R7: this member may have followed a later holder and forgotten it.
+  if (isAbstaining(turn.state, turn.context.now)) return;
+  // R18: the ring may have other members now.
+  if (!isSupported && isOutsider(turn, message.from)) return;
   send(
     turn,
     [message.from],

@@ -134,8 +134,8 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'a lease rests on the own promise',
     [
       'leader-renewal',
-      '    plannedElection: { at: context.now, reason: nextReason(turn) },',
-      '    promise: null, plannedElection: { at: context.now, reason: nextReason(turn) },',
+      '    plannedElection: { at: after(context.now, waitMs), reason: nextReason(turn) },',
+      '    promise: null, plannedElection: { at: after(context.now, waitMs), reason: nextReason(turn) },',
     ],
   ],
   [

@@ -206,8 +206,8 @@ export const historyMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/revoke.ts',
-        find: 'if (isAbstaining(turn.state, turn.context.now) || isOutsider(turn, message.from)) return;',
-        replace: 'if (isOutsider(turn, message.from)) return;',
+        find: 'if (isAbstaining(turn.state, turn.context.now)) return;',
+        replace: '',
       },
     ],
     scenarios: ['revoke-acked-without-memory'],
