@@ -6,6 +6,7 @@ import {
   covering,
   downtimeText,
   firstCause,
+  isPlanned,
   isTrouble,
   recordsOf,
   withFailures,
@@ -25,7 +26,9 @@ export function changeEntry(ticket: string, change: HolderChange, outage?: Recor
     const detail = joined(endCause(change), note, isLate && !note.includes(LATE) ? LATE : '');
     return entryOf(records, { text, detail, isTrouble: isFault });
   }
-  const cause = withFailures(causeOf(change, outage), outage);
+  // A failure during a change that an operator has asked for is not its cause.
+  const lead = isPlanned(outage) && !isFault ? 'meanwhile, ' : '';
+  const cause = withFailures(causeOf(change, outage), outage, lead);
   const entry = entryOf([...records, ...recordsOf(outage)], {
     text: `${text}; ${downtimeText(outage)}`,
     detail: joined(cause, note),

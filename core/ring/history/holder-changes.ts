@@ -118,13 +118,14 @@ function failedSteps(
     (change) => startOf(change) <= move.timeEpochMs && recordIn(change, 'move') === undefined,
   );
   const { kind, user } = askerOf(move.by);
-  const start = changes.findLastIndex(
-    (change, index) =>
-      index <= end &&
-      (recordIn(change, 'move') !== undefined ||
-        change.kind !== 'move' ||
-        change.asker.kind !== kind ||
-        change.asker.user !== user),
-  );
-  return changes.slice(Math.max(start + 1, end - 1), end + 1);
+  const isOwn = (change: HolderChange | undefined): boolean =>
+    change?.kind === 'move' &&
+    recordIn(change, 'move') === undefined &&
+    change.asker.kind === kind &&
+    change.asker.user === user;
+  const [before, last] = [changes[end - 1], changes[end]];
+  // If the target dies, the way back is a failover.
+  const isTakenBack = last?.kind === 'takeover' && last.from === move.site && isOwn(before);
+  if (!isOwn(last) && !isTakenBack) return [];
+  return changes.slice(isOwn(before) ? end - 1 : end, end + 1);
 }

@@ -82,11 +82,11 @@ export const firstCause = ({ down, up }: RecordedOutage): string =>
 
 const resourceIn = (text: string): string => text.split(' ')[0] ?? '';
 
-/** `cause`, and the last failure of each resource at each site. A failure replaces a cause that it repeats. */
-export function withFailures(cause: string, { failures }: RecordedOutage): string {
+/** `cause`, and the last failure of each resource at each site, after `lead`. A failure replaces a cause that it repeats. */
+export function withFailures(cause: string, { failures }: RecordedOutage, lead = ''): string {
   const last = new Map(failures.map(({ site, why }) => [`${resourceIn(why)} ${site ?? ''}`, why]));
   const isRepeated = last.has(`${resourceIn(cause)} ${cause.split(' ').at(-1) ?? ''}`);
-  return [isRepeated ? '' : cause, ...[...last.values()].map(failureText)]
+  return [isRepeated ? '' : cause, ...[...last.values()].map((why) => lead + failureText(why))]
     .filter((text) => text !== '')
     .join('; ');
 }

@@ -82,8 +82,9 @@ export interface TicketSlot {
   storedAhead?: StoredAhead;
   /** Absent: this site has not renewed a lease. */
   headroom?: Headroom | undefined;
+  renewedEpochMs?: number;
   /** Why this site last stopped the service without a request; absent: it has not. */
-  release?: { readonly why: string; readonly epochMs: number };
+  release?: { readonly why: string; readonly epochMs: number; readonly renewedEpochMs?: number };
   wakeAt: Instant | null;
   readonly attributes: Map<string, GeoAttribute>;
   /** By site: what an agent here has said about its copy of the data. */

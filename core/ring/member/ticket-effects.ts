@@ -61,12 +61,7 @@ export function translate(
       return answerTicketRequest(scene, effect.request, effect);
     case 'event':
       noteRelease(scene, effect.event);
-      if (effect.event.event === 'renewed')
-        slot.headroom = withRenewal(
-          slot.headroom,
-          Number(effect.event.fields['leftMs']),
-          scene.moment.now,
-        );
+      noteRenewal(scene, effect.event);
       return [
         {
           kind: 'event',
@@ -83,13 +78,22 @@ export function translate(
   }
 }
 
+function noteRenewal({ slot, moment }: Translation, { event, fields }: LogEvent): void {
+  if (event !== 'renewed') return;
+  slot.headroom = withRenewal(slot.headroom, Number(fields['leftMs']), moment.now);
+  slot.renewedEpochMs = moment.epochMs;
+}
+
 function noteRelease(
   { slot, moment: { epochMs } }: Translation,
   { event, fields: { why } }: LogEvent,
 ): void {
   const isRelease =
     event === 'lease-running-out' || event === 'lease-lost' || event === 'step-down';
-  if (isRelease && typeof why === 'string') slot.release = { why: why.slice(0, 500), epochMs };
+  if (!isRelease || typeof why !== 'string') return;
+  const { renewedEpochMs } = slot;
+  const lapse = event === 'step-down' || renewedEpochMs === undefined ? {} : { renewedEpochMs };
+  slot.release = { why: why.slice(0, 500), epochMs, ...lapse };
 }
 
 function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): MemberEffect {

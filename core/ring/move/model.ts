@@ -91,6 +91,8 @@ export interface MoveState {
   readonly retryAtMs: number;
   /** Since when the target has been silent or a resource has failed there; null: no problem. */
   readonly troubleSinceMs: number | null;
+  /** How many resources are not up at the target yet, and since when that number is unchanged. */
+  readonly starting?: { readonly count: number; readonly sinceMs: number };
   /** The fail counts at the target when the start there was first observed, by resource. */
   readonly failCounts?: Readonly<Record<string, number>>;
   /** The term in which home held the ticket when the move began. */

@@ -315,13 +315,19 @@ function start(before: MoveState, facts: MoveFacts): Decision {
   if (isHeldHere && mayStayIdle && isThrough) {
     return end(state, facts, 'succeeded', `not started there: ${resourceText(idle)}`);
   }
+  const starting =
+    state.starting?.count === idle.length
+      ? state.starting
+      : { count: idle.length, sinceMs: facts.nowMs };
   const updated = setStepMessage(
-    state,
+    { ...state, starting },
     `waiting for ${idle.length === 0 ? 'the cluster of that site' : resourceText(idle)}`,
   );
   if (isOverdue(updated, facts)) return tooLong(updated, facts);
   if (failed.length === 0) return stay({ ...updated, troubleSinceMs: null });
-  return trouble(updated, facts, `${state.order.to} cannot run ${resourceText(failed)}`);
+  // The failed attempt counts too. A second one may take as long, and the return would have to wait for it.
+  const reason = `${state.order.to} cannot run ${resourceText(failed)}`;
+  return trouble(updated, facts, reason, starting.sinceMs);
 }
 
 /** The cluster has nothing more to do for it: it is stopped, or none of its instances is promoted. */
@@ -361,8 +367,13 @@ function watchTarget(state: MoveState, facts: MoveFacts): Decision {
 }
 
 /** Gives up when the problem has lasted longer than `TROUBLE_MS`. */
-function trouble(state: MoveState, facts: MoveFacts, reason: string): Decision {
-  const sinceMs = state.troubleSinceMs ?? facts.nowMs;
+function trouble(
+  state: MoveState,
+  facts: MoveFacts,
+  reason: string,
+  begunMs: number = facts.nowMs,
+): Decision {
+  const sinceMs = state.troubleSinceMs ?? begunMs;
   if (facts.nowMs >= sinceMs + TROUBLE_MS) return turnBack(state, facts, reason);
   return stay({ ...state, troubleSinceMs: sinceMs });
 }

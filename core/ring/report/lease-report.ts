@@ -4,7 +4,7 @@ import type { Problem } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
 import { leastHeadroomMs } from '../member/headroom.ts';
 import type { Member, TicketSlot } from '../member/model.ts';
-import { fullHeadroomMs } from '../ticket/stop-in-time.ts';
+import { beyondLeaseMs, fullHeadroomMs } from '../ticket/stop-in-time.ts';
 
 export const leaseFields = {
   stopMs: Type.Optional(
@@ -40,7 +40,7 @@ export function leaseFacts(
   };
 }
 
-/** Warns when a renewal of a short lease has used more than half of its time. */
+/** Warns when the stops do not fit into a short lease, or a renewal has used more than half of its time. */
 export function tightLease(
   member: Member,
   slot: TicketSlot,
@@ -48,9 +48,12 @@ export function tightLease(
   const { config } = slot;
   if (config.shortLeaseMs === undefined) return [];
   const { stopMs = 0, headroomMs = Infinity } = leaseFacts(member, slot);
-  if (2 * headroomMs >= fullHeadroomMs(config, stopMs)) return [];
-  const stops =
-    stopMs > fullHeadroomMs(config, stopMs) ? `, and its stops need ${spanText(stopMs)}` : '';
-  const message = `a recent renewal succeeded only ${spanText(headroomMs)} before the service would have been stopped${stops}; check the network, the disks and the load, or choose a longer failover time`;
+  const fullMs = fullHeadroomMs(config, stopMs);
+  // Tuning always leaves room for the stops, so they have grown since.
+  const isOutgrown = Number.isFinite(stopMs) && beyondLeaseMs(config, stopMs) > 0;
+  if (!isOutgrown && 2 * headroomMs >= fullMs) return [];
+  const message = isOutgrown
+    ? `the resources may need ${spanText(stopMs)} to stop, which the short lease has no room for, so an outage of ${spanText(fullMs)} can stop the service; tune the ticket again`
+    : `a recent renewal succeeded only ${spanText(headroomMs)} before the service would have been stopped; check the network, the disks and the load, or choose a longer failover time`;
   return [{ code: 'lease-tight', message, next: `geo booth ticket tune ${config.name}` }];
 }

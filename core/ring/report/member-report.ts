@@ -134,7 +134,13 @@ export const SiteTicketReport = Type.Object({
   startWait: Type.Optional(StartWait),
   release: Type.Optional(
     Type.Object(
-      { why: text, epochMs: Type.Number() },
+      {
+        why: text,
+        epochMs: Type.Number(),
+        renewedEpochMs: Type.Optional(
+          Type.Number({ description: 'if its lease ran out: when it had last been renewed' }),
+        ),
+      },
       { description: 'why this site last stopped the service without a request' },
     ),
   ),

@@ -260,7 +260,7 @@ export const troubles = {
   'lease-tight': {
     severity: 'warning',
     means:
-      'a recent renewal of a short lease has used more than half of its time, or a member is too old for `short-renewal`',
+      'a recent renewal of a short lease has used more than half of its time, the stops do not fit into it, or a member is too old for `short-renewal`',
   },
   'packet-loss': {
     severity: 'warning',

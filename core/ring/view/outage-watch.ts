@@ -233,8 +233,8 @@ interface Cause {
   readonly why: string;
   readonly isPlanned?: boolean;
   readonly atEpochMs?: number;
-  /** A keeper notices a fault only after some time, in which the service was still reported as up. */
-  readonly earliestEpochMs?: number;
+  /** Some faults are noticed only after a time in which the service was still reported as up. */
+  readonly earliestEpochMs?: number | undefined;
 }
 
 function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene): Cause {
@@ -291,7 +291,7 @@ function standbyText({ record: { site, open }, upEpochMs }: WatchedService, scen
 }
 
 function faultIn(
-  { release, resources }: SiteTicketReport,
+  { release, resources, keeper }: SiteTicketReport,
   site: string,
   sinceEpochMs: number,
 ): Cause | null {
@@ -300,6 +300,8 @@ function faultIn(
       why: release.why.includes('this site')
         ? release.why.replace('this site', site)
         : `${site} gave up the ticket: ${release.why}`,
+      // Replicated writes already hang when the site is cut off.
+      earliestEpochMs: keeper === undefined ? undefined : release.renewedEpochMs,
     };
   const kept = resources.find(({ faultEpochMs }) => faultEpochMs !== undefined);
   if (kept?.faultEpochMs !== undefined)

@@ -110,6 +110,19 @@ describeWith(needs, 'fast failovers and moves', () => {
     expect(await hosts.say('arbitrator-node', list)).toContain(`leader: ${addresses[one]}`);
   });
 
+  test('tuning removes a line that is ignored, although no time changes', STORY, async () => {
+    const slower = 'geo booth ticket tune db --failover 30s';
+    await hosts.say(one, slower);
+    await hosts.say(
+      one,
+      "sed -i '/short-lease/a #geobooth: short-renewal = 10ms' /etc/booth/booth.conf && geo booth sync --activate",
+    );
+    await hosts.say(one, slower);
+    expect(await hosts.say(two, 'cat /etc/booth/booth.conf')).not.toContain('= 10ms');
+    await hosts.say(one, TUNE);
+    await untilProtected(hosts, one, 5);
+  });
+
   test(
     'all daemons stay away for longer than the short lease, and no connection ends',
     STORY,

@@ -259,6 +259,16 @@ function inspected(kind: InspectionKind, returnCode: number): KnowledgePlan {
   );
 }
 
+const shortLease = (seconds: number) =>
+  ringConfig(2, 1, [
+    ...lines,
+    'expire = 60',
+    'renewal-freq = 5',
+    `#geobooth: short-lease = ${seconds}`,
+  ]);
+const withShortLease = (happens: (on: Desk) => void) =>
+  daemon({ config: shortLease(10) }, {}, happens);
+
 function renewLate(desk: Desk): void {
   hold(desk);
   for (const slot of desk.member.tickets.values())
@@ -444,22 +454,7 @@ const rows: Readonly<Record<Trouble, Row>> = {
   'stop-unconfirmed': [() => inspected('probe', 1), at2],
   'not-monitored': [() => host(gated, {}, (on) => void commit(on, TICKET, true)), at2],
   'kill-unavailable': [() => site({ meta: { web: 'kill-at-deadline=true' } }), at2],
-  'lease-tight': [
-    () =>
-      daemon(
-        {
-          config: ringConfig(2, 1, [
-            ...lines,
-            'expire = 60',
-            'renewal-freq = 5',
-            '#geobooth: short-lease = 10',
-          ]),
-        },
-        {},
-        renewLate,
-      ),
-    at2,
-  ],
+  'lease-tight': [() => withShortLease(renewLate), at2],
   'packet-loss': [() => daemon({}, {}, loseAcks), '192.0.2.13'],
   'revoke-not-stored': [
     () =>
@@ -593,4 +588,13 @@ test.each([
 ])('a grant in the cluster is no other one’s while %s', (_, happens) => {
   const found = explain(grantedThere(happens))?.map(({ state }) => state);
   expect(found).not.toContain('granted-in-cluster');
+});
+
+test.each([
+  ['stops that do not fit into it', needLongStops, true],
+  ['no stops', hold, false],
+])('whether a short lease with %s is tight', (_, happens, isTight) => {
+  expect(explain(withShortLease(happens))?.some(({ state }) => state === 'lease-tight')).toBe(
+    isTight,
+  );
 });

@@ -143,6 +143,29 @@ test.each<[string, Row[], string[]]>([
     ],
   ],
   [
+    'a move whose target dies',
+    [
+      ...move(10, 'AB', ROOT).slice(0, 3),
+      [17, 'loss', 'B', 'ring', { term: 2 }],
+      grant(18, 'A', 'failover', 3),
+      ended(19, 'A to B', 'not moved, db is at A again', BACK),
+      up(21, 'A', 11, { term: 3 }),
+    ],
+    ['10! db: the move from A to B by root has failed; down for 11 s: not moved, db is at A again'],
+  ],
+  [
+    'a move after which the old site fails',
+    [...move(10, 'AB', ROOT), failure(12, 'A', 'does not start')],
+    [
+      '10! db: moved from A to B by root; down for 3.0 s: meanwhile, app has failed at A: it does not start',
+    ],
+  ],
+  [
+    'an election whose former holder is unknown',
+    [grant(10, 'A', 'failover')],
+    ['10! db: acquired by A'],
+  ],
+  [
     'a refused move after one that worked',
     [...move(10, 'AB', ROOT), ended(20, 'B to A', 'db stays at B, nothing has changed', BACK)],
     [

@@ -9,6 +9,7 @@ import {
   reloadObstacles,
   type NewConfiguration,
 } from '../../../../core/ring/member/reload.ts';
+import { withRenewal } from '../../../../core/ring/member/headroom.ts';
 import { keyToAsk, keysTo } from '../../../../core/ring/member/key-rotation.ts';
 import { durableOf, initialState, type TicketState } from '../../../../core/ring/ticket/state.ts';
 import { configOfRoles } from '../../../../site/simulation/ring-config.ts';
@@ -212,4 +213,15 @@ describe('a new key', () => {
     desk.wait(25 * 3_600_000);
     expect(keysTo(desk.member, desk.id('B'), desk.moment().now)).toEqual([next]);
   });
+});
+
+test('late renewals are forgotten only for a ticket whose options change', () => {
+  const desk = deskWith(heldBy('A', 50_000));
+  const headroom = withRenewal(undefined, 100, desk.moment().now);
+  for (const slot of desk.member.tickets.values()) slot.headroom = headroom;
+  reload(desk, { config: short });
+  expect([...desk.member.tickets.values()].map((slot) => slot.headroom)).toEqual([
+    undefined,
+    headroom,
+  ]);
 });

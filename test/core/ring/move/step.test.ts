@@ -285,6 +285,17 @@ describe('a move', () => {
   });
 
   test.each([
+    [2000, false],
+    [30_000, true],
+  ])('a start that fails after %i ms turns back at once: %s', (spanMs, isBack) => {
+    const ring = new PlayedRing();
+    ring.run('start');
+    for (const end = ring.nowMs + spanMs; ring.nowMs <= end; ring.step())
+      ring.sites.to.state = ring.nowMs < end ? 'starting' : 'failed';
+    expect(ring.state.returning !== null).toBe(isBack);
+  });
+
+  test.each([
     ['start', []],
     ['standby', ['standby B', 'revoke B', 'grant B']],
     ['revoke', ['standby B', 'revoke B', 'grant B']],

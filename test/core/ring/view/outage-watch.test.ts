@@ -92,6 +92,15 @@ test('a failover that ends while the last report of the dead holder is recent is
   );
 });
 
+test.each([
+  ['a replicated service is down since the last renewal', { keeper: {} }, 26_000],
+  ['another service is down since its stop', {}, 10_000],
+])('at a holder that is cut off, %s', (_, more: object, downMs) => {
+  const release = { why: 'no quorum', epochMs: START + 19_000, renewedEpochMs: START + 4000 };
+  const stopped = at(1, { state: 'stopped' }, { release, ...more });
+  expect(outagesIn([at(1), at(1), stopped, at(1)]).at(-1)?.fields).toMatchObject({ downMs });
+});
+
 test('a fault that a keeper reports late counts from its start, and is not planned even while a command runs', () => {
   const suspended = at(1, { isUnpromoted: true, wrong: 'hangs', faultEpochMs: START + 4000 });
   const events = outagesIn([at(1), at(1), suspended, at(1)], 'geo apply');
