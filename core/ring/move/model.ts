@@ -91,8 +91,7 @@ export interface MoveState {
   readonly retryAtMs: number;
   /** Since when the target has been silent or a resource has failed there; null: no problem. */
   readonly troubleSinceMs: number | null;
-  /** How many resources are not up at the target yet, and since when that number is unchanged. */
-  readonly starting?: { readonly count: number; readonly sinceMs: number };
+  readonly starting?: StartProgress;
   /** The fail counts at the target when the start there was first observed, by resource. */
   readonly failCounts?: Readonly<Record<string, number>>;
   /** The term in which home held the ticket when the move began. */
@@ -138,4 +137,10 @@ export interface MoveFacts {
   readonly others: readonly { readonly address: string; readonly seen: SiteObservation }[];
   /** The answer to the request in `asked`, given to one step only; null: none since the last step. */
   readonly answer: Answer | null;
+}
+
+/** How many resources are not up at the target yet, and since when that number is unchanged. */
+export interface StartProgress {
+  readonly count: number;
+  readonly sinceMs: number;
 }

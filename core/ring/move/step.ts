@@ -14,7 +14,15 @@
 import { unreachable } from '../../base/assert.ts';
 import { isReady, type SiteObservation } from '../readiness/site-readiness.ts';
 import { isUp } from '../report/resource-report.ts';
-import type { Answer, KnownHolder, MoveOrder, MoveState, MoveFacts, Stage } from './model.ts';
+import type {
+  Answer,
+  KnownHolder,
+  MoveOrder,
+  MoveState,
+  MoveFacts,
+  Stage,
+  StartProgress,
+} from './model.ts';
 import {
   expectedAt,
   mayStillRun,
@@ -315,10 +323,7 @@ function start(before: MoveState, facts: MoveFacts): Decision {
   if (isHeldHere && mayStayIdle && isThrough) {
     return end(state, facts, 'succeeded', `not started there: ${resourceText(idle)}`);
   }
-  const starting =
-    state.starting?.count === idle.length
-      ? state.starting
-      : { count: idle.length, sinceMs: facts.nowMs };
+  const starting = startProgress(state, idle.length, facts);
   const updated = setStepMessage(
     { ...state, starting },
     `waiting for ${idle.length === 0 ? 'the cluster of that site' : resourceText(idle)}`,
@@ -329,6 +334,12 @@ function start(before: MoveState, facts: MoveFacts): Decision {
   const reason = `${state.order.to} cannot run ${resourceText(failed)}`;
   return trouble(updated, facts, reason, starting.sinceMs);
 }
+
+const startProgress = (
+  { starting }: MoveState,
+  count: number,
+  { nowMs }: MoveFacts,
+): StartProgress => (starting?.count === count ? starting : { count, sinceMs: nowMs });
 
 /** The cluster has nothing more to do for it: it is stopped, or none of its instances is promoted. */
 const isLeftIdle = ({ state, isUnpromoted }: SiteTicketReport['resources'][number]): boolean =>
