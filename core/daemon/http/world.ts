@@ -89,6 +89,8 @@ export interface OwnSite {
   readonly isPacemaker: boolean;
   /** Returns what has failed. */
   readonly createKey: () => Promise<readonly Problem[]>;
+  /** Stops accepting the previous key of the ring, unless a member still needs it. */
+  readonly endFormerKey: () => Promise<void>;
   /** It is sent to the ring's port like that of a keeper, so that the record changes in one way only. */
   readonly changeCopy: (ticket: string, wanted: WantedCopy) => Promise<Result<null, Problem>>;
 }

@@ -1,8 +1,10 @@
 /** What the HTTP routes do in the name of this site. */
 import { ok, warning } from '../../base/problem.ts';
+import { endFormerKey } from '../../ring/member/key-rotation.ts';
 import type { Member } from '../../ring/member/model.ts';
 import type { OwnSite } from '../http/world.ts';
 import { reachable } from '../grant/send-to-site.ts';
+import { removeFormerKey } from '../reload/former-key.ts';
 import type { DaemonSettings } from '../settings.ts';
 import { createSiteKey } from './own-key.ts';
 import type { Sharing } from './share-with-nodes.ts';
@@ -21,6 +23,12 @@ export const ownSite = (
   createKey: async () => {
     if (sharing === null) return createSiteKey(settings.stateDir);
     return (await sharing.createSiteKey()) ? [] : [notShared];
+  },
+  endFormerKey: async () => {
+    if (!endFormerKey(member)) return;
+    await removeFormerKey(settings.stateDir);
+    // Otherwise a daemon that starts on another node before the next poll would accept the key again.
+    await sharing?.share();
   },
   changeCopy: async (ticket, wanted) => {
     const { changeCopy } = await import('../../client/ask-copies.ts');

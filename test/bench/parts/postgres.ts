@@ -104,6 +104,8 @@ async function shortestSeconds({ hosts, primary }: Contender): Promise<number> {
 
 async function idleRow(both: readonly Contender[], minutes: number): Promise<Measure> {
   for (const one of both) await one.untilReady(one.primary);
+  // In its first minutes, a process still compiles its code.
+  await sleep(60_000 * minutes);
   const [ours = NaN, theirs = NaN] = await Promise.all(
     both.map(({ hosts }) => idleSecsPerMinute(hosts, minutes)),
   );
@@ -177,7 +179,7 @@ export const postgresPart: Part = {
       return rows;
     };
     if (chosen !== undefined) return void (await measure(chosen));
-    context.report(await idleRow([ours, theirs], context.isQuick ? 0.5 : 1));
+    context.report(await idleRow([ours, theirs], context.isQuick ? 0.5 : 2));
     const bars: [Measure, Measure][] = [];
     for (const event of compared) bars.push(await measure(event));
     await theirs.hosts.dispose();

@@ -9,13 +9,12 @@ import { problem, type Problem } from '../../../base/problem.ts';
 import { corosyncKey } from '../../../client/here/corosync-key.ts';
 import { statePath } from '../../../host/state-files.ts';
 import { KEEPER_WAIT_MS } from '../../../ring/member/keeper-requests.ts';
-import { endFormerKey, formerKey } from '../../../ring/member/key-rotation.ts';
+import { formerKey } from '../../../ring/member/key-rotation.ts';
 import { keyFingerprint } from '../../../ring/wire/authentication.ts';
 import { recordAccess, requesterOf } from '../record-access.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
-import { removeFormerKey } from '../../reload/former-key.ts';
 
 const lacksSiteKey = ({ member: { setup } }: ApiWorld): boolean =>
   setup.key !== null && setup.siteKey?.() === null;
@@ -56,7 +55,7 @@ export function addSecurityRoutes(app: RoutedApp, world: ApiWorld): void {
     ...optionsOf(routes.secure),
     handler: async (request, reply) => {
       const { strangers, createsSiteKey, endsFormerKey = false } = request.body;
-      if (endsFormerKey && endFormerKey(world.member)) await removeFormerKey(world.stateDir);
+      if (endsFormerKey) await world.site.endFormerKey();
       const withdrawn = await world.removals.withdraw(strangers, requesterOf(world, request));
       const failures = withdrawn.ok ? [] : [withdrawn.error];
       if (createsSiteKey && lacksSiteKey(world)) {
