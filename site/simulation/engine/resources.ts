@@ -51,6 +51,8 @@ export interface Resources {
   readonly state: (ticket: string) => ResourceState;
   /** True time at which what stops will have stopped; null: it does not stop at the moment. */
   readonly stoppedAtMs: (ticket: string) => number | null;
+  /** The end of the running stop, even if its instance is already demoted and so counts as stopped; null: none runs. */
+  readonly stopEndsAtMs: (ticket: string) => number | null;
   /** A stop has failed: the state stays `stopping` until a stop succeeds. */
   readonly hasFailed: (ticket: string) => boolean;
   /** Maintenance mode has ended, or an operator has cleaned up: catches up with the grants and revokes. */
@@ -105,6 +107,7 @@ export function createResources(scene: ResourcesScene): Resources {
   return {
     state: (ticket) => runOf(ticket).state,
     stoppedAtMs: (ticket) => runOf(ticket).stoppedAtMs,
+    stopEndsAtMs: (ticket) => runOf(ticket).stoppedAtMs,
     hasFailed: (ticket) => runOf(ticket).hasFailed,
     catchUp: () => {
       for (const run of runs.values()) {

@@ -78,6 +78,7 @@ export interface ObservedHost {
   readonly stopTimeoutMs: () => number;
   /** Its cluster may begin a stop this late. */
   readonly stopDelayMs: number;
+  readonly stopEndsAtMs: (ticket: string) => number | null;
   readonly hasStopFailed: (ticket: string) => boolean;
   /** Also in the instant in which it ends, because other events of that instant may be observed before the stops begin. */
   readonly isInMaintenance: () => boolean;
@@ -142,6 +143,7 @@ const observed = (host: Host): ObservedHost => ({
   isPacemaker: host.pacemaker !== null,
   stopTimeoutMs: () => host.service.stopTimeoutMs,
   stopDelayMs: host.pacemaker === null ? 0 : PACEMAKER_LATE_MS,
+  stopEndsAtMs: (ticket) => host.cluster?.resources.stopEndsAtMs(ticket) ?? null,
   hasStopFailed: (ticket) => host.cluster?.resources.hasFailed(ticket) ?? false,
   isInMaintenance: () =>
     host.service.maintenances > 0 || host.service.maintenanceEndedAtMs === host.time.nowMs(),

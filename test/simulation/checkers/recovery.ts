@@ -62,6 +62,9 @@ const needsOperator = (item: PlanItem): boolean =>
 const isOfLease = ({ command, request }: RingMessage): boolean =>
   command === 'heartbeat' || (command === 'ack' && request === 'heartbeat');
 
+const holderStopEndMs = (hosts: readonly ObservedHost[], ticket: string): number | null =>
+  hosts.find((host) => host.isGranted(ticket))?.stopEndsAtMs(ticket) ?? null;
+
 export const recovery: CheckerKind = {
   name: 'recovery',
   create: (scene) => {
@@ -131,6 +134,9 @@ export const recovery: CheckerKind = {
       if (witness.blocks(ticket, !isWhole) || forgetful.blocks(ticket)) return;
       if (!isWhole) measure('recoveries beside a silent member', 1);
       if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;
+      // After a failed demote, the holder has to stop its instance completely before it can promote it again.
+      const stopEndMs = holderStopEndMs(healthy, ticket);
+      if (stopEndMs !== null) return after(stopEndMs - nowMs(), noteChange);
       // The standby of a move whose daemon is lost ends after a fixed time.
       if (nowMs() < standbyUntilMs && healthy.some((host) => host.isInStandby(ticket)))
         return after(standbyUntilMs - nowMs(), noteChange);

@@ -19,6 +19,8 @@ export interface Agents {
     done: (outcome: OperationOutcome) => void,
   ) => () => void;
   readonly state: (ticket: string) => ResourceState;
+  /** True time at which the running demote or stop ends, also that of an unpromoted instance; null: none runs. */
+  readonly stopEndsAtMs: (ticket: string) => number | null;
   /** A demote or stop has failed or timed out, and the service has not been seen to stop since. */
   readonly hasFailed: (ticket: string) => boolean;
   /** The site holds the ticket, so a service counts as running again once its failed stop has been cleaned up. */
@@ -51,6 +53,8 @@ interface Service {
   /** The cluster has probed it since its last demote or stop, and so no longer blocks it. */
   isProbed: boolean;
   kills: number;
+  /** Of its latest demote or stop. */
+  endsAtMs: number;
   /** Who waits for the demote or stop that is under way; null: none is. */
   waiting: ((hasSucceeded: boolean) => void)[] | null;
 }
@@ -72,7 +76,7 @@ export function createAgents(scene: AgentsScene): Agents {
     const found = services.get(ticket);
     if (found !== undefined) return found;
     const fresh = { role: 'stopped', state: 'stopped', hasFailed: false, waiting: null } as const;
-    const service: Service = { ticket, isProbed: false, kills: 0, ...fresh };
+    const service: Service = { ticket, isProbed: false, kills: 0, endsAtMs: 0, ...fresh };
     services.set(ticket, service);
     return service;
   };
@@ -105,6 +109,7 @@ export function createAgents(scene: AgentsScene): Agents {
       return () => end('cancelled', OCF.generic);
     },
     state: (ticket) => serviceOf(ticket).state,
+    stopEndsAtMs: (ticket) => stopEndOf(serviceOf(ticket)),
     hasFailed: (ticket) => serviceOf(ticket).hasFailed,
     noteGranted: (ticket) => {
       const service = serviceOf(ticket);
@@ -132,6 +137,9 @@ export function createAgents(scene: AgentsScene): Agents {
     },
   };
 }
+
+const stopEndOf = ({ waiting, endsAtMs }: Service): number | null =>
+  waiting === null ? null : endsAtMs;
 
 function outcomeOf(
   { model, lossPolicy }: ServiceSettings,
@@ -187,7 +195,9 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
   if (needsTicket(scene, service.role))
     become(scene, service, 'stopping', to === 'started' ? 'demote' : 'stop');
   const finish = settings().model?.lower(to === 'started' ? 'demote' : 'stop');
-  time.after(Math.floor(settings().stopMs / stepsOf(settings())), () => {
+  const spanMs = Math.floor(settings().stopMs / stepsOf(settings()));
+  service.endsAtMs = time.nowMs() + spanMs;
+  time.after(spanMs, () => {
     if (service.waiting !== waiting) return;
     service.waiting = null;
     service.isProbed = false;

@@ -205,6 +205,7 @@ const resourceStates = (
 ): Omit<EmbeddedCluster['resources'], 'catchUp' | 'setShuttingDown'> => ({
   state: agents.state,
   hasFailed: agents.hasFailed,
+  stopEndsAtMs: agents.stopEndsAtMs,
   stoppedAtMs: (ticket) =>
     agents.state(ticket) === 'stopped' ? null : time.nowMs() + host().service.stopMs,
   guardedUntilMs: stopsAtMs,
