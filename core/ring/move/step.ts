@@ -13,26 +13,16 @@
  */
 import { unreachable } from '../../base/assert.ts';
 import { isReady, type SiteObservation } from '../readiness/site-readiness.ts';
-import { isUp } from '../report/resource-report.ts';
-import type {
-  Answer,
-  KnownHolder,
-  MoveOrder,
-  MoveState,
-  MoveFacts,
-  Stage,
-  StartProgress,
-} from './model.ts';
+import type { Answer, MoveOrder, MoveState, MoveFacts, Stage } from './model.ts';
 import {
   expectedAt,
   mayStillRun,
-  named,
   obstacleText,
   planMove,
   stopsFirst,
   unstoppable,
 } from './plan.ts';
-import { isUnseen, type SiteTicketReport } from '../report/member-report.ts';
+import { isUnseen } from '../report/member-report.ts';
 import { preparationOf } from './preparation.ts';
 import {
   ask,
@@ -48,22 +38,18 @@ import {
   byOthers,
   isAwaited,
   look,
-  sendHome,
   STANDBY_AGAIN_MS,
   stopAtTarget,
   revokeAtTarget,
   grantOnReturn,
   returnSide,
 } from './return-home.ts';
-import { awaitClients } from './await-clients.ts';
+import { awaitStart } from './await-start.ts';
+import { isOverdue, silenceText, tooLong, turnBack, watchTarget } from './turn-back.ts';
 import { hasFailedOver, isRevokedByOperator } from './after-hand-over.ts';
 
 /** After this many refusals, the move gives up. */
 const TRIES_MAX = 3;
-/** Problems at the target are tolerated for this long, for instance a restart of its daemon. */
-const TROUBLE_MS = 10_000;
-/** If no resource is expected to run, the cluster gets this much time to start some. */
-const QUIET_MS = 5000;
 
 /** A new move. Its first step checks for obstacles. */
 export function newMove(order: MoveOrder, nowMs: number): MoveState {
@@ -108,7 +94,7 @@ export function stepMove(before: MoveState, facts: MoveFacts): Decision {
         ? grantToTarget(state, facts)
         : grantOnReturn(state, stage.site, facts);
     case 'start':
-      return start(state, facts);
+      return awaitStart(state, facts);
     case 'look':
       return look(state, facts);
     case 'ended':
@@ -187,9 +173,6 @@ const handOver = (state: MoveState, facts: MoveFacts): Decision =>
   facts.to.kind === 'silent'
     ? turnBack(state, facts, silenceText(state, facts.to.reason))
     : ask(state, 'revoke', 'from', facts);
-
-const silenceText = ({ order }: MoveState, reason: string): string =>
-  `${order.to} no longer answers: ${reason}`;
 
 /** Revokes the ticket at home. */
 function revokeAtHome(before: MoveState, facts: MoveFacts): Decision {
@@ -291,116 +274,4 @@ function grantToTarget(state: MoveState, facts: MoveFacts): Decision {
     return stay(enter(state, { kind: 'start' }, facts));
   if (answer !== null) return turnBack(state, facts, answer.comment);
   return isOverdue(state, facts) ? tooLong(state, facts) : watchTarget(state, facts);
-}
-
-/** Waits until all resources run at the target. */
-function start(before: MoveState, facts: MoveFacts): Decision {
-  const state = withFailCounts(withPlacedTerm(before, facts.holder), facts);
-  const { to } = facts;
-  const lost = lostAtTarget(state, facts);
-  if (lost !== null) return lost;
-  if (to.kind === 'mute')
-    return end(setStepMessage(state, to.reason), facts, 'succeeded', to.reason);
-  if (to.kind === 'silent') return watchTarget(state, facts);
-  const { isHeldHere, resources } = to.ticket;
-  const { expected } = state;
-  const idle = resources.filter(
-    (one) => !isUp(one) && (expected.length === 0 || expected.includes(one.id)),
-  );
-  if (isHeldHere && idle.length === 0) return awaitClients(state, to.ticket, facts);
-  // A cluster that tries again at once shows a start that has failed only in the fail count.
-  const failed = idle.filter(
-    ({ id, state: is, failures }) =>
-      is === 'failed' || (failures?.count ?? 0) > (state.failCounts?.[id] ?? 0),
-  );
-  const final = idle.filter(({ isFinal }) => isFinal === true);
-  const resourceText = (some: typeof idle): string =>
-    some.map(({ id, state: is, reason }) => named(id, is === 'starting' ? '' : reason)).join(', ');
-  if (isHeldHere && final.length > 0)
-    return turnBack(state, facts, `${state.order.to} cannot run ${resourceText(final)}`);
-  const isThrough = facts.nowMs >= state.stageSinceMs + QUIET_MS;
-  const mayStayIdle = expected.length === 0 && idle.every(isLeftIdle);
-  if (isHeldHere && mayStayIdle && isThrough) {
-    return end(state, facts, 'succeeded', `not started there: ${resourceText(idle)}`);
-  }
-  const starting = startProgress(state, idle.length, facts);
-  const updated = setStepMessage(
-    { ...state, starting },
-    `waiting for ${idle.length === 0 ? 'the cluster of that site' : resourceText(idle)}`,
-  );
-  if (isOverdue(updated, facts)) return tooLong(updated, facts);
-  if (failed.length === 0) return stay({ ...updated, troubleSinceMs: null });
-  // The failed attempt counts too. A second one may take as long, and the return would have to wait for it.
-  const reason = `${state.order.to} cannot run ${resourceText(failed)}`;
-  return trouble(updated, facts, reason, starting.sinceMs);
-}
-
-const startProgress = (
-  { starting }: MoveState,
-  count: number,
-  { nowMs }: MoveFacts,
-): StartProgress => (starting?.count === count ? starting : { count, sinceMs: nowMs });
-
-/** The cluster has nothing more to do for it: it is stopped, or none of its instances is promoted. */
-const isLeftIdle = ({ state, isUnpromoted }: SiteTicketReport['resources'][number]): boolean =>
-  state === 'stopped' || isUnpromoted === true;
-
-function withFailCounts(state: MoveState, { to }: MoveFacts): MoveState {
-  if (state.failCounts !== undefined || !('ticket' in to)) return state;
-  const counts = to.ticket.resources.map(({ id, failures }) => [id, failures?.count ?? 0] as const);
-  return { ...state, failCounts: Object.fromEntries(counts) };
-}
-
-function withPlacedTerm(state: MoveState, holder: KnownHolder): MoveState {
-  const isThere = holder.kind === 'site' && holder.address === state.order.to;
-  return isThere && state.placedTerm === null ? { ...state, placedTerm: holder.term } : state;
-}
-
-/** Ends the move if the target held the ticket and has lost it; null: it has not. */
-function lostAtTarget(state: MoveState, facts: MoveFacts): Decision | null {
-  const { holder } = facts;
-  const { order, placedTerm } = state;
-  if (placedTerm === null || holder.kind === 'unknown' || holder.term < placedTerm) return null;
-  if (holder.kind === 'nobody') return end(state, facts, 'nowhere', byOthers);
-  if (holder.address === order.to) return null;
-  return holder.address === order.from
-    ? end(setStepMessage(state, '', true), facts, 'returned', `${order.to} has lost it`)
-    : end(state, facts, 'elsewhere', holder.address);
-}
-
-/** Sends the ticket home if the target stays silent. */
-function watchTarget(state: MoveState, facts: MoveFacts): Decision {
-  const { to } = facts;
-  if (to.kind !== 'silent') {
-    return stay(state.troubleSinceMs === null ? state : { ...state, troubleSinceMs: null });
-  }
-  return trouble(state, facts, silenceText(state, to.reason));
-}
-
-/** Gives up when the problem has lasted longer than `TROUBLE_MS`. */
-function trouble(
-  state: MoveState,
-  facts: MoveFacts,
-  reason: string,
-  begunMs: number = facts.nowMs,
-): Decision {
-  const sinceMs = state.troubleSinceMs ?? begunMs;
-  if (facts.nowMs >= sinceMs + TROUBLE_MS) return turnBack(state, facts, reason);
-  return stay({ ...state, troubleSinceMs: sinceMs });
-}
-
-const turnBack = (state: MoveState, facts: MoveFacts, reason: string): Decision =>
-  sendHome(state, { cause: 'trouble', reason }, facts);
-
-const isOverdue = ({ sinceMs, order }: MoveState, { nowMs }: MoveFacts): boolean =>
-  nowMs >= sinceMs + order.timeoutMs;
-
-function tooLong(state: MoveState, facts: MoveFacts): Decision {
-  const { message = '' } = state.steps.at(-1) ?? {};
-  const seconds = String(Math.round(state.order.timeoutMs / 1000));
-  return turnBack(
-    state,
-    facts,
-    `not finished within ${seconds} s${message === '' ? '' : `: ${message}`}`,
-  );
 }

@@ -15,7 +15,7 @@ export const moveMutants: readonly Mutant[] = [
     recreates: 'a move reports success before the service runs at its target',
     edits: [
       {
-        file: 'core/ring/move/step.ts',
+        file: 'core/ring/move/await-start.ts',
         find: 'if (isHeldHere && idle.length === 0)',
         replace: 'if (true)',
       },
