@@ -191,6 +191,13 @@ export function tunedOptions(
   return !isBetter && isTunedTo(config, facts, wantedMs) ? config : best;
 }
 
+/** How much longer an outage could be if the ticket were tuned again with fast disks; 0: its options would stay. */
+export function costOfDisksMs(tuned: TicketConfig, facts: TuningFacts, wantedMs: number): number {
+  const fast = { ...facts, flushMs: 0 };
+  const better = tunedOptions(tuned, fast, wantedMs) ?? tuned;
+  return Math.max(0, effectOf(better, fast).survivesMs - effectOf(tuned, fast).survivesMs);
+}
+
 function bestOptions(
   config: TicketConfig,
   facts: TuningFacts,

@@ -191,6 +191,8 @@ export const postgresPart: Part = {
     context.report(
       ...rowsOf(`power cut, at ${String(seconds)} s`, fastest, ofPatroni.get(powerCut)),
     );
+    // Tuning measures the disks, which are slow while a host recovers from the last power cut.
+    await ours.untilReady(ours.primary);
     await tune(ours, 5);
     for (const event of survived) await measure(event);
     context.report(...(await pooledRows(ours, pooledMoves)));

@@ -17,6 +17,7 @@ import {
   tunedOptions,
   timeOptions,
   type TuningFacts,
+  costOfDisksMs,
   haveSameTimes,
   effectOf,
   FAILOVER_MS_MAX,
@@ -132,7 +133,7 @@ async function tune(tuning: Tuning, wantedMs: number): Promise<ExitCode> {
   const isSame = haveSameTimes(tuned, ticket) && !(await hasIgnoredTimes(tuning));
   const edited = await editedFile(tuning, tuned);
   if (!edited.ok) return tellErrors(terminal, edited.error);
-  tellErrors(terminal, cautions(tuning, tuned));
+  tellErrors(terminal, cautions(tuning, tuned, wantedMs));
   if (isSame || call.flags.has('--dry-run')) {
     show(tuning, tuned, false);
     tell(
@@ -197,7 +198,11 @@ async function editedFile(
     : ok(edit.value.bytes);
 }
 
-function cautions({ knowledge, facts }: Tuning, tuned: TicketConfig): readonly Problem[] {
+function cautions(
+  { knowledge, facts }: Tuning,
+  tuned: TicketConfig,
+  wantedMs: number,
+): readonly Problem[] {
   const watched = knowledge.reports.members.filter(
     ({ report }) => report?.lastResort === 'watchdog',
   );
@@ -208,6 +213,11 @@ function cautions({ knowledge, facts }: Tuning, tuned: TicketConfig): readonly P
   if (facts.hasWitness && tuned.timeoutMs < USUAL_TIMEOUT_MS)
     texts.push(
       `each site will read the witness every ${secondsText(tuned.timeoutMs)}; check the prices and the rate limits of its store`,
+    );
+  const costMs = costOfDisksMs(tuned, facts, wantedMs);
+  if (costMs > 0)
+    texts.push(
+      `disk flushes of ${String(facts.flushMs)} ms shorten the outage that the service survives by ${spanText(costMs)}; if a daemon has just started or a disk is unusually busy, run the command again later`,
     );
   return texts.map((text) => warning('failover-time-caution', text));
 }

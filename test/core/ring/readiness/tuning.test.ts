@@ -6,6 +6,7 @@ import { updateTicket } from '../../../../core/ring/config/edit/ticket.ts';
 import { parseConfig } from '../../../../core/ring/config/parse.ts';
 import { leastHeadroomMs, withRenewal } from '../../../../core/ring/member/headroom.ts';
 import {
+  costOfDisksMs,
   effectOf,
   fastestOptions,
   isTunedTo,
@@ -154,4 +155,14 @@ test.each([
   expect(problems.map(({ code }) => code)).toEqual(
     Array(warnings).fill('config-short-lease-ignored'),
   );
+});
+
+test.each([
+  [5, false],
+  [45, true],
+])('disk flushes of %i ms shorten the outage that is survived at 5 s: %s', (flushMs, isCostly) => {
+  const ring = { stopMs: 0, rivals: 0, hasWitness: false, renewsFromMemory: true, limit: null };
+  const facts = { ...ring, roundTripMs: 42, flushMs };
+  const tuned = tunedOptions(plain, facts, 5000) ?? expect.unreachable();
+  expect(costOfDisksMs(tuned, facts, 5000) > 0).toBe(isCostly);
 });
