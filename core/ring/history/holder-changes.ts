@@ -124,7 +124,7 @@ function failedSteps(
     change.asker.kind === kind &&
     change.asker.user === user;
   const [before, last] = [changes[end - 1], changes[end]];
-  // If the target dies, the way back is a failover.
+  // If the target dies, the ticket returns by a failover.
   const isTakenBack = last?.kind === 'takeover' && last.from === move.site && isOwn(before);
   if (!isOwn(last) && !isTakenBack) return [];
   return changes.slice(isOwn(before) ? end - 1 : end, end + 1);

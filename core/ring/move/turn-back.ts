@@ -1,4 +1,4 @@
-/** Decides when a move gives up its target, because a problem there lasts or the time is over. */
+/** Decides when a move is cancelled, because a problem at the target persists or the move has timed out. */
 import type { MoveFacts, MoveState } from './model.ts';
 import { stay, type Decision } from './progress.ts';
 import { sendHome } from './return-home.ts';
