@@ -21,6 +21,7 @@ function newSeeds() {
     npmRun('sim', '--seeds', '300', '--theme', 'postgres-recovery', ...options),
     npmRun('sim', '--seeds', '300', '--theme', 'drbd', ...options),
     npmRun('sim', '--seeds', '150', '--theme', 'short-leases', ...options),
+    npmRun('sim', '--seeds', '100', '--theme', 'locations', ...options),
     npmRun('fuzz', '--seconds', '30', '--seed', seed),
     // Some of these files also have tests that need system packages, which `.ci/run` requires.
     ['env', 'GEOBOOTH_REQUIRE_ALL=', `GEOBOOTH_PROPERTY_SEED=${seed}`, ...vitest(...properties)],

@@ -340,7 +340,7 @@ const HistoryRecordDocument = Type.Object({
   about: Type.Optional(
     Type.String({
       description:
-        'the event, where `event` is `gap`: member-lost, member-back, quorum-lost, quorum-back, reloaded, drill, resource-failed, service-down, service-up, ran-without-ticket, granted-without-quorum, rival-site, quorum-restored; without it records are missing',
+        'the event, where `event` is `gap`: member-lost, member-back, quorum-lost, quorum-back, reloaded, drill, resource-failed, service-down, service-up, ran-without-ticket, granted-without-quorum, rival-site, commits-lost, quorum-restored; without it records are missing',
     }),
   ),
   ticket: orNull(Type.String()),

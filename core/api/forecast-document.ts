@@ -12,16 +12,18 @@ export const ForecastQuestion = Type.Object({
 });
 export type ForecastQuestion = Static<typeof ForecastQuestion>;
 
-const Forecast = Type.Object({
-  failoverMs: orNull(
-    Type.Object(
-      { medianMs: Type.Number(), slowestMs: Type.Number() },
-      {
-        description:
-          'from the death of the holder until another site starts the resources; null: none does',
-      },
-    ),
+const failoverMs = orNull(
+  Type.Object(
+    { medianMs: Type.Number(), slowestMs: Type.Number() },
+    {
+      description:
+        'from the death of the holder until another site starts the resources; null: none does',
+    },
   ),
+);
+
+const Forecast = Type.Object({
+  failoverMs,
   bridgedMs: Type.Number({
     description: "the longest interruption of the holder's network that stops nothing",
   }),
@@ -38,6 +40,11 @@ export const RingForecast = Type.Object({
       expireMs: Type.Number(),
       stopMs: Type.Number(),
       now: Forecast,
+      locations: Type.Optional(
+        Type.Array(Type.Object({ location: Type.String(), failoverMs }), {
+          description: 'if the holder is lost together with its whole location',
+        }),
+      ),
       better: orNull(
         Type.Intersect([
           Type.Object({

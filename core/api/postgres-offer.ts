@@ -28,6 +28,9 @@ export const PostgresOffer = Type.Object(
     isConfigInData: Type.Boolean({ description: 'postgresql.conf is in the data directory' }),
     keepWal: size,
     maxLag: Type.Optional(size),
+    isNearby: Type.Optional(
+      Type.Boolean({ description: 'that lag is allowed only in other locations' }),
+    ),
   },
   { title: 'PostgresOffer' },
 );

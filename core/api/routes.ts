@@ -29,6 +29,7 @@ import { PostgresOffer } from './postgres-offer.ts';
 import { clusterRoutes } from './cluster-routes.ts';
 import {
   HeldDocument,
+  StandbyDocument,
   UpDocument,
   ReadyDocument,
   RingDocument,
@@ -103,6 +104,15 @@ export const routes = {
       'For load balancers: 200 if this site holds the ticket and its resources run, else 503',
     params: TicketName,
     answers: { 200: UpDocument, 503: UpDocument },
+  },
+  standbyHere: {
+    method: 'GET',
+    url: '/tickets/:ticket/standby-here',
+    need: 'none',
+    summary:
+      'For load balancers: 200 if this site has a current standby that serves reads, else 503',
+    params: TicketName,
+    answers: { 200: StandbyDocument, 503: StandbyDocument },
   },
   postgresOffer: {
     method: 'GET',

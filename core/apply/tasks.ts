@@ -57,6 +57,8 @@ const Task = Type.Union([
   SecureDataTask,
   /** Copies booth.conf and the key to the other nodes of the site. */
   Type.Object({ kind: Type.Literal('copy-to-nodes') }),
+  /** Begins or ends the standby of the site. */
+  Type.Object({ kind: Type.Literal('standby'), isOn: flag }),
   /** Deletes the state of tickets that booth.conf no longer has. */
   Type.Object({ kind: Type.Literal('forget-tickets') }),
   /** Release 0.6.0 sends and understands these in place of `change`. */

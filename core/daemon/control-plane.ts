@@ -16,7 +16,7 @@ import { historyReader } from './history/read-history.ts';
 import type { Moment } from '../ring/member/model.ts';
 import { heldDocument } from '../ring/report/ring-snapshot.ts';
 import type { Checks } from './http/check-port.ts';
-import { upCheck } from './http/client-checks.ts';
+import { standbyDocument, upCheck } from './http/client-checks.ts';
 import type { Listening } from './http/listen.ts';
 import { askToLeave } from './http/host-claim.ts';
 import type { EventFeed } from './http/event-feed.ts';
@@ -204,7 +204,11 @@ async function openCheckPort(
   if (local.checkListen === null) return null;
   const { listenForChecks } = await import('./http/check-port.ts');
   const { address, port } = local.checkListen;
-  const checks: Checks = { up, held: (ticket) => heldDocument(member, ticket, moment()) };
+  const checks: Checks = {
+    up,
+    held: (ticket) => heldDocument(member, ticket, moment()),
+    standby: (ticket) => standbyDocument(member, ticket, moment()),
+  };
   const opened = await listenForChecks({ address: address ?? listenAddress, port }, checks);
   if (!opened.ok) onFinding(opened.error);
   return opened.ok ? opened.value : null;

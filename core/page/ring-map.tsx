@@ -3,6 +3,7 @@ import type { RingMap } from '../ring/view/explanation.ts';
 import { withNames, type MemberNames } from '../ring/view/member-names.ts';
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
+import { groupBy } from './group-by.ts';
 
 /** The members, for the letters by which they are called on the page. */
 export const Members = createContext<RingMap['members']>([]);
@@ -60,24 +61,32 @@ const stateTexts = { votes: '', barred: 'its vote does not count', silent: 'does
 
 export function RingMapView({ map, held }: MapProps) {
   const named = useNamed();
+  const groups = [...groupBy(map.members, ({ location = '' }) => location)];
   return (
     <div class="map">
-      <Drawing map={map} />
-      <ul>
-        {map.members.map(({ address, role, state, isServer, isWitness }) => (
-          <li key={address} class={state}>
-            <Place address={address} />
-            <span>
-              {isWitness === true ? 'object store' : role}
-              {named(address) !== address && ` ${address}`}
-              {isServer && ', this page'}
-              {held(address) > 0 &&
-                `, holds ${String(held(address))} ticket${held(address) > 1 ? 's' : ''}`}
-              {state !== 'votes' && <strong> {stateTexts[state]}</strong>}
-            </span>
-          </li>
+      <Drawing map={map} order={groups.flatMap(([, members]) => members)} />
+      <div>
+        {groups.map(([location, members]) => (
+          <div key={location}>
+            {(location || groups.length > 1) && <h3>{location || 'elsewhere'}</h3>}
+            <ul>
+              {members.map(({ address, role, state, isServer, isWitness }) => (
+                <li key={address} class={state}>
+                  <Place address={address} />
+                  <span>
+                    {isWitness === true ? 'object store' : role}
+                    {named(address) !== address && ` ${address}`}
+                    {isServer && ', this page'}
+                    {held(address) > 0 &&
+                      `, holds ${String(held(address))} ticket${held(address) > 1 ? 's' : ''}`}
+                    {state !== 'votes' && <strong> {stateTexts[state]}</strong>}
+                  </span>
+                </li>
+              ))}
+            </ul>
+          </div>
         ))}
-      </ul>
+      </div>
     </div>
   );
 }
@@ -97,9 +106,15 @@ function spotOf(index: number, count: number) {
   return { x: SIZE / 2 + radius * Math.cos(angle), y: SIZE / 2 + radius * Math.sin(angle) };
 }
 
-function Drawing({ map: { members, links } }: { readonly map: RingMap }) {
+function Drawing({
+  map: { members, links },
+  order,
+}: {
+  readonly map: RingMap;
+  readonly order: readonly Member[];
+}) {
   const spots = new Map(
-    members.map(({ address }, index) => [address, spotOf(index, members.length)]),
+    order.map(({ address }, index) => [address, spotOf(index, members.length)]),
   );
   return (
     <svg viewBox={`0 0 ${String(SIZE)} ${String(SIZE)}`} aria-hidden="true">

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import type { OperationDocument } from '../api/documents.ts';
 import type { ReportedFinding, Origin, Readiness } from '../ring/view/explanation.ts';
 import { askedText, askerOf } from '../ring/history/asker.ts';
-import { outlookText } from '../ring/view/outlook-text.ts';
+import { locationText, outlookText } from '../ring/view/outlook-text.ts';
 import { useClock } from './clock.ts';
 import { Databases } from './databases.tsx';
 import { Command, Findings } from './findings.tsx';
@@ -125,10 +125,15 @@ function Row({ ticket, news, findings, general, move, onChange }: RowProps) {
 }
 
 /** If no site would take over, the verdict says so. */
-function Outlook({ ticket: { holder, failover, level } }: { readonly ticket: Ticket }) {
+function Outlook({
+  ticket: { holder, failover, locationFailover, level },
+}: {
+  readonly ticket: Ticket;
+}) {
   const named = useNamed();
   if (holder === null || failover === undefined || level !== 'protected') return null;
-  return <p class="since">{named(outlookText(holder, failover))}</p>;
+  const second = locationFailover ? `; ${locationText(locationFailover)}` : '';
+  return <p class="since">{named(outlookText(holder, failover) + second)}</p>;
 }
 
 /** Since when the ticket is where it is, and how its last drill went. */

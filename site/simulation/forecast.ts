@@ -5,6 +5,7 @@
 import type { Forecast } from '../../core/api/forecast-document.ts';
 import type { MemberId } from '../../core/base/address.ts';
 import { seededRandom } from '../../core/base/random.ts';
+import { areNeighbours } from '../../core/ring/config/locations.ts';
 import type { RingConfig, TicketConfig } from '../../core/ring/config/model.ts';
 import { missingTime } from '../../core/ring/report/missing-time.ts';
 import { shortestLeaseMs } from '../../core/ring/ticket/lease-times.ts';
@@ -18,28 +19,30 @@ export interface ForecastRequest {
   /** How long its resources may take to stop. */
   readonly stopMs: number;
   readonly runs: number;
+  /** The holder is in this location, and is lost with all of it. */
+  readonly location?: string;
 }
 
 export async function forecast(request: ForecastRequest): Promise<Forecast> {
-  const { config, runs } = request;
-  const spans: number[] = [];
-  for (let seed = 0; seed < runs; seed += 1) {
-    const spanMs = await failoverMs(request, seed);
-    if (spanMs === null) break;
-    spans.push(spanMs);
-  }
+  const { config } = request;
   const needed: string[] = [];
   for (const member of config.members) {
     if (!(await isKeptWithout(request, member.id))) needed.push(member.address.text);
   }
   return {
-    failoverMs: spans.length < runs ? null : spreadOf(spans),
+    failoverMs: await failoverSpread(request),
     bridgedMs: await bridgedMs(request),
     neededMembers: needed,
   };
 }
 
-function spreadOf(spans: readonly number[]): Forecast['failoverMs'] {
+export async function failoverSpread(request: ForecastRequest): Promise<Forecast['failoverMs']> {
+  const spans: number[] = [];
+  for (let seed = 0; seed < request.runs; seed += 1) {
+    const spanMs = await failoverMs(request, seed);
+    if (spanMs === null) return null;
+    spans.push(spanMs);
+  }
   const sorted = spans.toSorted((one, other) => one - other);
   const medianMs = sorted[Math.floor(sorted.length / 2)] ?? 0;
   return { medianMs, slowestMs: sorted.at(-1) ?? 0 };
@@ -68,7 +71,10 @@ async function openScene(request: ForecastRequest, seed: number, phase: number):
       else running.delete(seen.host);
     },
   });
-  const holder = stage.hosts[config.members.findIndex(({ role }) => role === 'site')] ?? '';
+  const at = config.members.findIndex(
+    ({ role, location }) => role === 'site' && location === (request.location ?? location),
+  );
+  const holder = stage.hosts[at] ?? '';
   stage.startAll();
   await stage.run(ticket.timeoutMs);
   const options = { isImmediate: false, isWaiting: false, isWaitingForCommit: false };
@@ -83,7 +89,10 @@ async function openScene(request: ForecastRequest, seed: number, phase: number):
 async function failoverMs(request: ForecastRequest, seed: number): Promise<number | null> {
   const { expireMs, acquireAfterMs } = request.ticket;
   const { stage, holder, running } = await openScene(request, seed, seededRandom(seed).next());
-  stage.lay('down', { ...UNTIL_LIFTED, kind: 'power-loss', host: holder, draw: 0 });
+  const lost = stage.hosts.filter(
+    (host, index) => host === holder || areNeighbours(request.config.members[index], request),
+  );
+  for (const host of lost) stage.lay(host, { ...UNTIL_LIFTED, kind: 'power-loss', host, draw: 0 });
   const sinceMs = stage.nowMs();
   const hasTaken = (): boolean => [...running].some((host) => host !== holder);
   await stage.run(3 * (expireMs + acquireAfterMs) + 2 * request.stopMs + 60_000, hasTaken);

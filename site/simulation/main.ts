@@ -5,9 +5,10 @@ import {
   type Forecast,
   type RingForecast,
 } from '../../core/api/forecast-document.ts';
+import { locationsOf } from '../../core/ring/config/locations.ts';
 import type { RingConfig, TicketConfig } from '../../core/ring/config/model.ts';
 import { readConfig } from './ring-config.ts';
-import { forecast, quickTicket } from './forecast.ts';
+import { failoverSpread, forecast, quickTicket, type ForecastRequest } from './forecast.ts';
 
 type TicketForecast = RingForecast['tickets'][number];
 
@@ -49,8 +50,26 @@ async function forecastOf(
     expireMs: ticket.expireMs,
     stopMs,
     now,
+    ...(await locationsForecast({
+      config: { ...config, tickets: [ticket] },
+      ticket,
+      stopMs,
+      runs,
+    })),
     better: isQuicker ? { expireMs, timeoutMs, retries, ...then } : null,
   };
+}
+
+/** The locations share the runs, so that the time does not grow with their number. */
+async function locationsForecast(
+  request: ForecastRequest,
+): Promise<Pick<TicketForecast, 'locations'>> {
+  const names = locationsOf(request.config.members.filter(({ role }) => role === 'site'));
+  const runs = Math.ceil(request.runs / names.length);
+  const locations: NonNullable<TicketForecast['locations']> = [];
+  for (const location of names)
+    locations.push({ location, failoverMs: await failoverSpread({ ...request, runs, location }) });
+  return names.length === 0 ? {} : { locations };
 }
 
 /** Other values are worth the change when they take so much of the time at most. */

@@ -10,10 +10,15 @@ export function configOfPlan({
   tickets,
   failoverSites,
 }: Pick<Plan, 'hosts' | 'tickets' | 'failoverSites'>): RingConfig {
-  const config = configOfRoles(
+  const plain = configOfRoles(
     hosts.map(({ role, isWitness }) => (isWitness === true ? 'witness' : role)),
     tickets.flatMap(ticketLines),
   );
+  const members = plain.members.map((member, index) => {
+    const location = hosts[index]?.location;
+    return location === undefined ? member : { ...member, location };
+  });
+  const config = { ...plain, members };
   if (failoverSites === undefined) return config;
   const ids = failoverSites.flatMap(
     (site) => config.members[hosts.findIndex(({ name }) => name === site)]?.id ?? [],

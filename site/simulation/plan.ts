@@ -27,6 +27,8 @@ export interface Plan {
   readonly isRoutine?: boolean;
   /** Its ticket runs a database, whose checker replaces the others. */
   readonly hasDatabase?: boolean;
+  /** That database has `replication: nearby` with this `max-lag`. */
+  readonly nearbyLagBytes?: number;
   /** That database is a service on DRBD. */
   readonly hasDrbd?: boolean;
   /** The sites that have a connection pooler for that database. */
@@ -43,6 +45,7 @@ export interface HostPlan {
   /** A, B, C… */
   readonly name: string;
   readonly role: 'site' | 'arbitrator';
+  readonly location?: string;
   readonly clockRate: number;
   readonly wallOffsetMs: number;
   /** What its boot clock shows when the run begins. */

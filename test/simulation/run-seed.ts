@@ -7,6 +7,7 @@ import { assert } from '../../core/base/assert.ts';
 import { allCheckers } from './checkers/all.ts';
 import { assertions } from './checkers/assertions.ts';
 import { checkScene, violationLine, type CheckerKind, type Violation } from './checkers/checker.ts';
+import { neighboursFirst } from './checkers/neighbours-first.ts';
 import { runControlPlanes } from './control/control-plane.ts';
 import { keptDatabase } from './database/database.ts';
 import { keptDrbd } from './drbd/drbd.ts';
@@ -90,7 +91,7 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
   const actors = (options.actors ?? []).map((make) => make(ring));
   for (const kind of [
     ...(plan.hasDatabase === true
-      ? [assertions, plan.hasDrbd === true ? keptDrbd(ring) : keptDatabase(ring)]
+      ? [assertions, neighboursFirst, plan.hasDrbd === true ? keptDrbd(ring) : keptDatabase(ring)]
       : (options.checkers ?? allCheckers)),
     ...actors,
   ]) {

@@ -2,6 +2,7 @@
 import { DATABASE_THEME, drawDatabasePlan } from './database/draw-database.ts';
 import { RECOVERY_THEME, drawRecoveryPlan } from './database/draw-recovery.ts';
 import { DRBD_THEME, drawDrbdPlan } from './drbd/draw-drbd.ts';
+import { LOCATIONS_THEME, drawLocationsPlan } from './draw-locations.ts';
 import { drawPlan } from './draw-plan.ts';
 import { SHORT_LEASE_THEME, drawShortLeasePlan } from './draw-short-leases.ts';
 import { WITNESS_THEME, drawWitnessPlan } from './draw-witness.ts';
@@ -16,6 +17,7 @@ export const FREE_THEMES = [
   RECOVERY_THEME,
   DRBD_THEME,
   SHORT_LEASE_THEME,
+  LOCATIONS_THEME,
 ];
 
 export interface ThemedSeed {
@@ -30,6 +32,7 @@ export function planOfSeed({ seed, theme }: ThemedSeed): Plan {
   if (theme === RECOVERY_THEME) return drawRecoveryPlan(seed);
   if (theme === DRBD_THEME) return drawDrbdPlan(seed);
   if (theme === SHORT_LEASE_THEME) return drawShortLeasePlan(seed);
+  if (theme === LOCATIONS_THEME) return drawLocationsPlan(seed);
   if (theme === WITNESS_THEME) return drawWitnessPlan(seed);
   if (theme === null) return drawPlan(seed);
   const scenario = scenarioNamed(theme);

@@ -4,6 +4,7 @@ import type { AgentMetadata, AgentParameter } from '../../cluster/cib/agent-meta
 import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 import { emptyCib } from '../../cluster/cib/empty.ts';
 import type { WantedResource, WantedSite } from '../model.ts';
+import { layoutWarnings } from '../ring/locations.ts';
 import { matchTicket } from '../ring/match-ticket.ts';
 import type { PlanInput } from '../ring/plan.ts';
 import { planSite } from '../site/plan-site.ts';
@@ -38,6 +39,7 @@ export function checkOffline(file: WantedRing, facts: OfflineFacts): readonly Pr
     ),
   }));
   return [
+    ...layoutWarnings(file),
     ...plans.flatMap(({ label, problems }) =>
       problems.map(({ override: _, ...found }) => ({ ...found, member: label })),
     ),

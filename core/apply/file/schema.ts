@@ -169,6 +169,10 @@ export const RingFile = Type.Object({
       'an object in S3 or Azure as the third vote',
     ),
   ),
+  locations: mapOf(
+    oneOrMore(Type.String(), 'the names of its members'),
+    'members that can fail together, by the name of their location',
+  ),
   tickets: mapOf(FileTicket, 'by name'),
   ...siteFields,
   at: overrides(siteFields),

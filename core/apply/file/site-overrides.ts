@@ -4,10 +4,10 @@ import type { WantedResource } from '../model.ts';
 import { mapValues } from '../parts.ts';
 import type { FileResource, RingFile } from './schema.ts';
 
-/** By ticket. `present`: the resources that the site gets. */
+/** By ticket. `places`: the site and its location. `present`: the resources that the site gets. */
 export function overridesOf(
   { tickets = {} }: RingFile,
-  site: string,
+  places: readonly string[],
   present: readonly WantedResource[],
 ): Record<string, SiteOverrides> {
   const names = new Set(present.map(({ name }) => name));
@@ -15,7 +15,13 @@ export function overridesOf(
     keys: Object.fromEntries(
       resources
         .filter(({ name }) => names.has(name))
-        .map((resource) => [resource.name, keysAt(resource, site)] as const)
+        .map(
+          (resource) =>
+            [
+              resource.name,
+              [...new Set(places.flatMap((one) => keysAt(resource, one)))].toSorted(),
+            ] as const,
+        )
         .filter(([, keys]) => keys.length > 0),
     ),
     omitted: resources.map(({ name }) => name).filter((name) => !names.has(name)),
@@ -34,5 +40,5 @@ function keysAt({ at = {}, clone: common }: FileResource, site: string): string[
     ...prefixed('meta', meta),
     ...prefixed('clone', clone),
     ...(clone !== undefined && common === undefined ? ['clone'] : []),
-  ].toSorted();
+  ];
 }

@@ -19,12 +19,13 @@ import {
   timeKeys,
 } from '../ring/ticket-stanzas.ts';
 import { harmfulResources } from '../site/harmful-resources.ts';
+import { locationsIn } from './locations.ts';
 import type { ReadFile } from './read-file.ts';
 import { fileLimits, type Path, lineOf } from './read-yaml.ts';
 import { checkRenames } from './renames.ts';
 import type { RingFile } from './schema.ts';
 import { type FileTicket } from './schema.ts';
-import { wantedSite, type FileScene, kindsIn, listOf, siteNamed } from './wanted-site.ts';
+import { wantedSite, type FileScene, kindsIn, listOf, sitesNamed } from './wanted-site.ts';
 
 export interface WantedMember {
   /** Its key in the file, which is its address if it is to get no name. */
@@ -50,6 +51,8 @@ export interface WantedTicket {
 export interface WantedRing {
   readonly path: string;
   readonly members: readonly WantedMember[];
+  /** By the key of a member. */
+  readonly locations: ReadonlyMap<string, string>;
   readonly witness: (NonNullable<RingFile['witness']> & { readonly line: number }) | null;
   readonly tickets: readonly WantedTicket[];
   readonly ignored: readonly string[];
@@ -80,6 +83,7 @@ export function wantedRing(
     kinds: around.kinds,
     content,
     sites,
+    locations: locationsIn(content, refuse),
     refuse,
     readSecret: around.readSecret,
     lineOf: (path) => lineOf(tree, path),
@@ -89,6 +93,7 @@ export function wantedRing(
   checkRenames(scene);
   const ring: WantedRing = {
     path: file,
+    locations: scene.locations,
     tickets: Object.entries(content.tickets ?? {}).map(([name, ticket]) =>
       ticketIn(name, ticket, scene),
     ),
@@ -194,7 +199,8 @@ function ticketIn(name: string, ticket: FileTicket, scene: FileScene): WantedTic
     was: ticket.was || null,
     options,
     failoverMs: failoverIn(ticket, [...path, 'failover'], scene),
-    startAt: start === undefined ? null : siteNamed(start, [...path, 'start-at'], scene),
+    startAt:
+      start === undefined ? null : (sitesNamed(start, [...path, 'start-at'], scene)[0] ?? ''),
     line: scene.lineOf([...path, 'failover']),
   };
 }

@@ -28,6 +28,8 @@ export interface FileScene {
   readonly content: RingFile;
   /** Addresses by name. */
   readonly sites: ReadonlyMap<string, string>;
+  /** By the name of a member. */
+  readonly locations: ReadonlyMap<string, string>;
   readonly readSecret: (path: string) => Result<string, string>;
   readonly lineOf: (path: Path) => number;
   readonly refuse: (path: Path, message: string, code?: Problem['code']) => void;
@@ -47,14 +49,36 @@ function unknownName(what: string, name: string, known: readonly string[]): stri
   return `${excerpt(name)} is not ${what}${hint}`;
 }
 
-/** Its address. */
-export function siteNamed(name: string, path: Path, { sites, refuse }: FileScene): string {
+/** The addresses of its sites, in the order of its list; empty: the name is no location, or one without sites. */
+const sitesInLocation = (name: string, { sites, locations }: FileScene): readonly string[] =>
+  [...locations].flatMap(([label, location]) =>
+    location === name ? (sites.get(label) ?? []) : [],
+  );
+
+function unknownPlace(name: string, scene: FileScene): string {
+  const locations = new Set(
+    [...scene.sites.keys()].flatMap((one) => scene.locations.get(one) ?? []),
+  );
+  const what =
+    locations.size === 0 ? 'a site of this file' : 'a site of this file, or the location of one';
+  return unknownName(what, name, [...scene.sites.keys(), ...locations]);
+}
+
+/** The address of that site, or those of the sites in that location. */
+export function sitesNamed(name: string, path: Path, scene: FileScene): readonly string[] {
+  const { sites, refuse } = scene;
   const address =
     sites.get(name) ?? [...sites.values()].find((one) => isSameAddressText(one, name));
-  if (address === undefined)
-    refuse(path, unknownName('a site of this file', name, [...sites.keys()]));
-  return address ?? '';
+  const found = address === undefined ? sitesInLocation(name, scene) : [address];
+  if (found.length === 0) refuse(path, unknownPlace(name, scene));
+  return found;
 }
+
+/** The keys of `at` that apply to the site, the weaker one first. */
+const placesOf = ({ site, locations }: SiteScene): readonly string[] => [
+  ...listOf(locations.get(site)),
+  site,
+];
 
 export interface SiteScene extends FileScene {
   readonly site: string;
@@ -95,22 +119,48 @@ export function wantedSite(site: string, file: FileScene): WantedSite {
     ),
     ignored: listOf(content.ignore),
     prunes: false,
-    overrides: overridesOf(content, site, resources),
+    overrides: overridesOf(content, placesOf(scene), resources),
   };
 }
 
-export function overrideIn<T>(
+/** What `at` says for the location of the site, and on top of that for the site itself. */
+export function overrideIn<T extends object>(
   { at = {} }: { readonly at?: Readonly<Record<string, T>> },
   path: Path,
-  { site, sites, refuse }: SiteScene,
+  scene: SiteScene,
 ): T | undefined {
-  for (const name of Object.keys(at).filter((one) => !sites.has(one)))
-    refuse(
-      [...path, 'at', name],
-      unknownName('a site of this file', name, [...sites.keys()]),
-      'apply-unknown-key',
-    );
-  return Object.hasOwn(at, site) ? at[site] : undefined;
+  for (const name of Object.keys(at))
+    if (!scene.sites.has(name) && sitesInLocation(name, scene).length === 0)
+      scene.refuse([...path, 'at', name], unknownPlace(name, scene), 'apply-unknown-key');
+  const [first, second] = placesOf(scene)
+    .filter((name) => Object.hasOwn(at, name))
+    .map((name) => at[name]);
+  return first && second ? merged(first, second, 1) : first;
+}
+
+const isMap = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** `depth`: how many levels of maps below this one are merged too. Only operations have a second one. */
+function merged<T extends object>(weaker: T, stronger: T, depth: number): T {
+  const below = new Map<string, unknown>(depth > 0 ? Object.entries(weaker) : []);
+  const maps = Object.entries(stronger).flatMap(([key, value]: [string, unknown]) => {
+    const other = below.get(key);
+    return isMap(other) && isMap(value)
+      ? [[key, merged(other, value, Number(key === 'operations'))] as const]
+      : [];
+  });
+  return { ...weaker, ...stronger, ...Object.fromEntries(maps) };
+}
+
+/** The path of the part of `at` that has set a value; empty: none has. */
+function pathInOverrides<T>(
+  { at = {} }: { readonly at?: Readonly<Record<string, T>> },
+  scene: SiteScene,
+  has: (part: T | undefined) => boolean,
+): Path {
+  const place = placesOf(scene).findLast((name) => has(at[name]));
+  return place === undefined ? [] : ['at', place];
 }
 
 export function valuesIn(
@@ -150,8 +200,8 @@ function resourcesOf(
         'apply-duplicate',
       );
     taken.add(written.name);
-    const sites = listOf(written.sites ?? scene.site).map((name) =>
-      siteNamed(name, [...path, 'sites'], scene),
+    const sites = listOf(written.sites ?? scene.site).flatMap((name) =>
+      sitesNamed(name, [...path, 'sites'], scene),
     );
     if (!sites.includes(scene.sites.get(scene.site) ?? '')) return [];
     const resource = resourceOf({ after: earlier.slice(-1), ...written }, path, scene);
@@ -183,7 +233,7 @@ function resourceOf(
   const parameters = { ...written.parameters, ...own.parameters };
   const pathOf = (key: string): Path => [
     ...path,
-    ...(own.parameters?.[key] === undefined ? [] : ['at', scene.site]),
+    ...pathInOverrides(written, scene, (part) => part?.parameters?.[key] !== undefined),
     'parameters',
     key,
   ];
@@ -212,7 +262,7 @@ type Settings = NonNullable<RingFile['settings']>;
 
 function settingsIn(common: Settings, own: Settings, scene: SiteScene): Values {
   const pathOf = (key: string): Path => [
-    ...(Object.hasOwn(own, key) ? ['at', scene.site] : []),
+    ...pathInOverrides(scene.content, scene, (part) => Object.hasOwn(part?.settings ?? {}, key)),
     'settings',
     key,
   ];
@@ -246,6 +296,10 @@ function settingLine(key: string, line: string, path: Path, scene: SiteScene): s
     key === 'failover-sites' || (key === 'prefer' && index === 0);
   return [
     first,
-    ...rest.map((word, index) => (isSite(index) ? siteNamed(word, path, scene) : word)),
+    ...rest.flatMap((word, index) =>
+      isSite(index) && sitesInLocation(word, scene).length === 0
+        ? sitesNamed(word, path, scene)
+        : word,
+    ),
   ].join(' ');
 }

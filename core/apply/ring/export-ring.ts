@@ -14,6 +14,7 @@ import {
   withOverrides,
 } from './export-fields.ts';
 import { exportResources } from './export-resources.ts';
+import { exportLocations } from './locations.ts';
 import { storedWitness } from './plan-members.ts';
 import {
   labelOf,
@@ -56,6 +57,7 @@ export function exportRing(
     sites: membersOf('site'),
     arbitrators: membersOf('arbitrator'),
     witness: witnessOf(scene),
+    locations: exportLocations(survey, lines),
     tickets: Object.fromEntries(
       [...stanzas].map(([name, stanza]) => [name, ticketOf(stanza, scene, survey)]),
     ),

@@ -9,6 +9,7 @@ import type { Part, Difference } from '../model.ts';
 import { partOf, differencesOf, mapValues, differenceAbout, withoutEmpty } from '../parts.ts';
 import { settingsInLines } from '../site/local-settings.ts';
 import type { HostSurvey } from '../tasks.ts';
+import { layoutWarnings, locationParts, withWantedLocations } from './locations.ts';
 import { type MatchedTicket, isSameTicket, matchTicket } from './match-ticket.ts';
 import {
   configLines,
@@ -46,11 +47,13 @@ export function planConfig(input: PlanInput, plan: RingPlan): string {
   const { stanzas } = stanzasIn(lines);
   const wanted = wantedStanzas(input, plan);
   const changed = [...wanted].filter(([name, ticket]) => !matches(stanzas.get(name), ticket));
-  const text = fileText(
+  const config = fileText(
     changed.length === 0
       ? joinLines(lines)
       : withStanzas(lines, new Map(changed.map(([name, { options }]) => [name, options]))),
   );
+  const text = fileText(joinLines(withWantedLocations(input, configLines({ config }))));
+  plan.problems.push(...layoutWarnings(input.file));
   for (const [name, ticket] of changed)
     checkHeldTicket(input, { old: stanzas.get(name), ticket }, plan);
   const listed = input.members.filter(({ isNew }) => !isNew);
@@ -129,6 +132,7 @@ export function configParts(lines: readonly FileLine[]): readonly Part[] {
   );
   return [
     partOf('file', 'booth.conf', withoutEmpty({ ...globalsIn(lines), site, arbitrator })),
+    ...locationParts(lines),
     ...[...stanzasIn(lines).stanzas.values()].map((stanza) =>
       ticketPart(stanza.name, withInherited(stanza)),
     ),
@@ -168,7 +172,9 @@ function compareMember(
         (state !== 'changed' &&
           input.prunes &&
           (stanzas.get(ticket) ?? own.get(ticket))?.isOwn === true));
-    const unexpected = isDaemon ? differences.filter((one) => !isExpected(one)) : [];
+    const unexpected = isDaemon
+      ? differences.filter((one) => one.kind !== 'location' && !isExpected(one))
+      : [];
     plan.problems.push(...conflictsIn(unexpected, input, member));
     if (isDaemon && !member.usesItsFile)
       differences.push({

@@ -166,5 +166,5 @@ export const ticketPart = (name: string, options: TicketOptions): Part =>
 export const globalsIn = (lines: readonly FileLine[]): Texts =>
   filterValues(
     settingsInLines(lines),
-    (_, key) => !isOption(key) && !['ticket', 'site', 'arbitrator'].includes(key),
+    (_, key) => !isOption(key) && !['ticket', 'site', 'arbitrator', 'location'].includes(key),
   );

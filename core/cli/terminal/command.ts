@@ -24,6 +24,8 @@ export interface Command {
   readonly alsoTakes?: readonly FlagName[];
   /** Index of the word that names a member of the ring. */
   readonly memberAt?: number;
+  /** That word may also name a location. */
+  readonly takesLocation?: true;
   /** Index of the word that names a trusted host, which may be a member. */
   readonly hostAt?: number;
   /** Its messages show members by their names. */

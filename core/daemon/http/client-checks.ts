@@ -1,11 +1,13 @@
-/** Answers `held-here` and `up-here`, by which load balancers find the site that runs a service. */
+/** Answers `up-here` and `standby-here`, by which load balancers find the sites that serve writes and reads. */
 import { keptFor } from '../../host/timed-cache.ts';
+import { copiesDocument } from '../../ring/member/copies-document.ts';
+import { contextOf } from '../../ring/member/run-ticket.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
 import type { ClusterTicketReport } from '../../ring/report/member-report.ts';
 import { isUp } from '../../ring/report/resource-report.ts';
-import type { UpDocument } from '../../ring/report/ring-documents.ts';
+import type { StandbyDocument, UpDocument } from '../../ring/report/ring-documents.ts';
 import { heldDocument } from '../../ring/report/ring-snapshot.ts';
-import { withKeeper } from '../../ring/report/with-keeper.ts';
+import { recentKeeperReport, withKeeper } from '../../ring/report/with-keeper.ts';
 import type { OpenedCluster } from '../settings.ts';
 
 /** Resolves with null if the ring has no such ticket. */
@@ -41,3 +43,20 @@ export function upCheck(
 
 const isServing = ({ resources, standby }: ClusterTicketReport): boolean =>
   resources.length > 0 && resources.every(isUp) && standby?.isOn !== true;
+
+/** A site that hears no holder cannot know whether it has been marked as behind. null: the ring has no such ticket. */
+export function standbyDocument(
+  member: Member,
+  ticket: string,
+  moment: Moment,
+): StandbyDocument | null {
+  const slot = member.tickets.get(ticket);
+  if (slot === undefined) return null;
+  const { holder, sites } = copiesDocument(member, slot, moment);
+  const isStandbyHere =
+    holder !== null &&
+    sites.some(({ address, isSelf, isBehind }) => isSelf && !isBehind && address !== holder) &&
+    recentKeeperReport(slot, moment.now)?.servesReads === true &&
+    contextOf(member, moment, slot).stops?.isSiteInStandby !== true;
+  return { ticket, isStandbyHere };
+}

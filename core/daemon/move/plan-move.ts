@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { MovePlanDocument } from '../../api/move-documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { unknownTicket } from '../../ring/config/unknown-ticket.ts';
+import { areNeighbours, locationNamed } from '../../ring/config/locations.ts';
 import { findMember } from '../../ring/config/own-member.ts';
 import { holderOf } from '../../ring/move/known-holder.ts';
 import type { MoveOrder } from '../../ring/move/model.ts';
@@ -49,7 +50,8 @@ export async function orderMove(
     startedEpochMs: moment().epochMs,
     timeoutMs: timeoutMs ?? TIMEOUT_MS + slot.config.acquireAfterMs,
   };
-  if (site === undefined) return chooseTarget(world, order);
+  const location = locationNamed(config.members, site ?? '');
+  if (site === undefined || location !== undefined) return chooseTarget(world, order, location);
   const found = findMember(config.members, site, self);
   if (!found.ok) return found;
   const to = found.value.address.text;
@@ -69,14 +71,23 @@ function notHeld(ticket: string, kind: 'nobody' | 'unknown'): Problem {
   return problem('move-not-held', message);
 }
 
-/** The first site in booth.conf that can take the ticket; sites that lack resources, need a wait or have an incomplete plan come last. */
+/** The first site in booth.conf that can take the ticket, and a neighbour before all others. Sites that lack resources, need a wait or have an incomplete plan come last. */
 async function chooseTarget(
   world: PlanWorld,
   order: Omit<MoveOrder, 'to'>,
+  location: string | undefined,
 ): Promise<Result<MoveOrder, Problem>> {
-  const sites = world.member.setup.config.members.filter(
-    ({ role, address }) => role === 'site' && address.text !== order.from,
-  );
+  const { members } = world.member.setup.config;
+  const holder = members.find(({ address }) => address.text === order.from);
+  if (areNeighbours(holder, { location }))
+    return err(
+      problem('move-needless', `${order.from} in ${location ?? ''} already holds ${order.ticket}`),
+    );
+  const sites = members
+    .filter(
+      (one) => one.role === 'site' && one !== holder && one.location === (location ?? one.location),
+    )
+    .toSorted((a, b) => Number(areNeighbours(b, holder)) - Number(areNeighbours(a, holder)));
   const plans = await Promise.all(
     sites.map(async ({ address: { text: to } }) => ({
       to,
@@ -92,7 +103,7 @@ async function chooseTarget(
   const reasons = plans
     .map(({ to, plan }) => `${to}: ${obstacleText(plan.obstacles, order.purpose)}`)
     .join('; ');
-  const message = `no other site can take ${order.ticket}${reasons === '' ? '' : `: ${reasons}`}`;
+  const message = `no ${location === undefined ? 'other site' : `site in ${location}`} can take ${order.ticket}${reasons === '' ? '' : `: ${reasons}`}`;
   return err(problem('move-no-target', message));
 }
 

@@ -1,5 +1,5 @@
 /** Performs the effects of `stepAutomation`, which starts failbacks and moves on failure. */
-import { isSameAddressText } from '../../base/address.ts';
+import { sitesAt } from '../../ring/config/locations.ts';
 import type { LocalConfig } from '../../ring/config/model.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
@@ -64,15 +64,18 @@ function contextIn({ member, moment, local }: AutomationWorld): AutomationContex
   const at = moment();
   const time = new Date(at.epochMs);
   const self = member.setup.self.address.text;
-  const own = prefer.filter(
-    ({ site, failback }) => isSameAddressText(site, self) && failback.kind === 'automatic',
-  );
+  const own = prefer.flatMap(({ ticket, site, failback: policy }) => {
+    const homes = sitesAt(member.setup.config.members, site).map(({ address }) => address.text);
+    return homes.includes(self) && policy.kind === 'automatic'
+      ? [[ticket, { policy, homes }] as const]
+      : [];
+  });
   return {
     nowMs: at.now,
     minute: time.getHours() * 60 + time.getMinutes(),
     self,
     movesOnFailure,
-    failbacks: new Map(own.map(({ ticket, failback }) => [ticket, failback])),
+    failbacks: new Map(own),
     holderOf: (ticket) => holderOf(member, ticket, at),
   };
 }

@@ -10,6 +10,7 @@ import { abandonedTickets, forgetTicket } from '../../client/cluster/ticket-stat
 import { troublesAfter } from '../../client/cluster/troubles-after.ts';
 import { untilIdle } from '../../client/cluster/wait-until-idle.ts';
 import type { Here } from '../../client/here/here.ts';
+import { setSiteStandby } from '../../cluster/cib/edit/site-standby.ts';
 import { withoutTemporaryStops } from '../../cluster/cib/edit/temporary-stop.ts';
 import { primitivesOf } from '../../cluster/cib/query.ts';
 import { readCib } from '../../cluster/cib/read/read.ts';
@@ -113,6 +114,14 @@ async function untilStarted(
     if (waited.length === 0 || stall !== null) return stall === null ? [] : [stall];
   }
   return [interrupted];
+}
+
+export async function changeStandby(here: Here, isOn: boolean): Promise<readonly Problem[]> {
+  const edited = await editCib(
+    () => openCluster(here),
+    (root) => setSiteStandby(root, isOn),
+  );
+  return edited.ok ? [] : edited.error;
 }
 
 export async function forgetRemovedTickets(here: Here): Promise<readonly Problem[]> {

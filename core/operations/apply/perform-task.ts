@@ -10,7 +10,7 @@ import { installWitness } from '../../client/witness/install.ts';
 import { distributeConfig } from '../config/config-operation.ts';
 import { completeTrust } from '../trust/complete-trust.ts';
 import { rightsAtMembers } from '../trust/member-rights.ts';
-import { changeCluster, forgetRemovedTickets } from './change-cluster.ts';
+import { changeCluster, changeStandby, forgetRemovedTickets } from './change-cluster.ts';
 import { changeSettings } from './host-settings.ts';
 import { nodePeer } from './node-peer.ts';
 import { otherRelease, sendTask } from './send-task.ts';
@@ -58,6 +58,8 @@ async function change(
       return changeCluster(context, task, signal);
     case 'forget-tickets':
       return forgetRemovedTickets(here);
+    case 'standby':
+      return changeStandby(here, task.isOn);
     case 'settings':
       return changeSettings(context, task, hasDaemon);
     case 'config':

@@ -67,6 +67,7 @@ export const setGlobal: { readonly [Key in Exclude<GlobalKey, 'ticket'>]: Setter
   arbitrator: (context, statement) => {
     addMember('arbitrator', context, statement);
   },
+  location: ({ members }, statement) => members.label(statement),
   'site-user': warnUnused,
   'site-group': warnUnused,
   // Only the arbitrator's own host reads these, so they are not part of what the members compare.

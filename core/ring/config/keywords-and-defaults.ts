@@ -110,6 +110,13 @@ const table = {
     inDefaults: null,
     help: 'a member that only votes',
   },
+  location: {
+    scope: 'global',
+    value: text('a name, and members as in their own lines', Infinity),
+    repeated: 'adds',
+    inDefaults: null,
+    help: 'members that can fail together, such as those of one data centre; the line begins with "#geobooth:"',
+  },
   'site-user': accountKey('accepted for compatibility, no effect: a site needs root'),
   'site-group': accountKey('accepted for compatibility, no effect: a site needs root'),
   'arbitrator-user': accountKey('the user of an arbitrator that root starts by hand'),

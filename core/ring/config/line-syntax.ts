@@ -20,8 +20,9 @@ export interface WordLimits {
 const BLANKS = ' \t\n\v\f\r';
 
 /** booth and pcs refuse keys that they do not know, so these are written as comments. */
-export const isOwnKey = (key: string): boolean => key === 'short-lease' || key === 'short-renewal';
-const HIDDEN_LINE = /^\s*#\s*geobooth:\s*(?=short-(?:lease|renewal)\b)/;
+const OWN_KEYS = ['short-lease', 'short-renewal', 'location'];
+export const isOwnKey = (key: string): boolean => OWN_KEYS.includes(key);
+const HIDDEN_LINE = /^\s*#\s*geobooth:\s*(?=short-(?:lease|renewal)\b|location\s*=)/;
 
 /** Looks like one of these keys, with a slip in it or before it. */
 const MISTYPED_LINE = /^\s*#\s*geobooth[:\s]+([\w-]+)\s*=/i;
@@ -124,7 +125,7 @@ function fits(
   const tooLong =
     found.key.length > limits.keyBytesMax
       ? `key ${excerpt(found.key)} has ${String(found.key.length)} bytes; at most ${String(limits.keyBytesMax)} are allowed`
-      : found.word.text.length > limits.valueBytesMax
+      : found.word.text.length > limits.valueBytesMax && !isOwnKey(found.key)
         ? `${found.key}: the value has ${String(found.word.text.length)} bytes; at most ${String(limits.valueBytesMax)} are allowed`
         : null;
   if (tooLong === null) return true;
@@ -252,6 +253,6 @@ export function textOf(bytes: Uint8Array, report: Report): Uint8Array | null {
 function warnIfMistyped(text: string, place: Place, report: Report): void {
   const [, key] = MISTYPED_LINE.exec(text) ?? [];
   if (key === undefined) return;
-  const message = `the line with ${excerpt(key)} is only a comment: an option begins with "${writtenKey('short-lease')}" or "${writtenKey('short-renewal')}"`;
+  const message = `the line with ${excerpt(key)} is only a comment: an option begins with ${OWN_KEYS.map((one) => `"${writtenKey(one)}"`).join(' or ')}`;
   report.warn('config-unknown-key', message, place);
 }

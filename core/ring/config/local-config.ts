@@ -43,7 +43,7 @@ export const localKeys = {
   'api-certificate-key':
     'only in the file: PEM file with the private key of that certificate; by default the same file',
   'check-listen':
-    'only in the file: PORT or ADDRESS:PORT for plain HTTP that serves only held-here and up-here, for load balancers; by default off',
+    'only in the file: PORT or ADDRESS:PORT for plain HTTP that serves only held-here, up-here and standby-here, for load balancers; by default off',
   'trusted-proxy':
     'only in the file: IP addresses of reverse proxies in front of the web page; request limits then apply to the clients named in X-Forwarded-For',
   watchdog:

@@ -10,6 +10,7 @@ import {
 import type { MemberRole } from '../../base/role.ts';
 import { excerpt } from './excerpt.ts';
 import { keywords, MEMBERS_MAX } from './keywords-and-defaults.ts';
+import { withLocations } from './locations.ts';
 import type { RingMember } from './model.ts';
 import type { Report } from './collect-problems.ts';
 import { byteLength, type Statement } from './line-syntax.ts';
@@ -24,6 +25,8 @@ export type ResolveHostName = (hostName: string) => NamedAddress | null;
 
 export interface MemberCollector {
   add(role: MemberRole, statement: Statement, port: number): void;
+  /** Takes a `location` line, which may stand before its members. */
+  label(statement: Statement): void;
   /** Reports problems of the whole list, and returns it. */
   close(): readonly RingMember[];
 }
@@ -32,6 +35,8 @@ export function newMemberCollector(report: Report, resolve: ResolveHostName): Me
   const members: RingMember[] = [];
   const lineOfId = new Map<MemberId, number | undefined>();
   const namedLoopbacks: { readonly statement: Statement; readonly address: IpAddress }[] = [];
+  const written = new Map<MemberId, string>();
+  const labels: Statement[] = [];
   let lines = 0;
 
   return {
@@ -50,10 +55,12 @@ export function newMemberCollector(report: Report, resolve: ResolveHostName): Me
         return;
       }
       lineOfId.set(id, statement.keyAt.line);
+      written.set(id, statement.value);
       members.push({ id, role, address, port });
       if (isLoopback(address) && isOrdinaryName(statement.value))
         namedLoopbacks.push({ statement, address });
     },
+    label: (statement) => void labels.push(statement),
     close() {
       if (lines === 0) {
         const message = 'no members: write site = ADDRESS for each site';
@@ -73,7 +80,7 @@ export function newMemberCollector(report: Report, resolve: ResolveHostName): Me
       }
       if (!members.every(({ address }) => isLoopback(address)))
         for (const found of namedLoopbacks) reportLoopback(found, report);
-      return members;
+      return withLocations(members, written, labels, report);
     },
   };
 }

@@ -35,6 +35,8 @@ export interface RingMember {
   readonly address: IpAddress;
   /** UDP and TCP. */
   readonly port: number;
+  /** Absent: it is in a location of its own. */
+  readonly location?: string;
 }
 
 export interface TicketConfig {

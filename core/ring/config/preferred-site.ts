@@ -2,12 +2,12 @@
  * Reads which site a ticket prefers, and when it returns there after a failover. A line of `NAME.local.conf`:
  * `prefer = TICKET SITE never | manual | [after-stable SPAN] [window HH:MM-HH:MM]`.
  */
-import { parseAddress } from '../../base/address.ts';
 import { spanWithUnitMs } from '../../base/span.ts';
+import { readPlace } from './locations.ts';
 
 export interface TicketPreference {
   readonly ticket: string;
-  /** The address of a site, in any spelling. */
+  /** The address of a site, in any spelling, or a location. */
   readonly site: string;
   readonly failback: Failback;
 }
@@ -41,9 +41,9 @@ export const preferenceForm =
 /** null: the text does not have this form. */
 export function readPreference(value: string): TicketPreference | null {
   const [ticket = '', site = '', ...words] = value.split(/\s+/).filter((word) => word !== '');
-  const address = parseAddress(site);
+  const place = readPlace(site);
   const failback = readFailback(words);
-  return address === null || failback === null ? null : { ticket, site: address.text, failback };
+  return place === null || failback === null ? null : { ticket, site: place, failback };
 }
 
 function readFailback(words: readonly string[]): Failback | null {

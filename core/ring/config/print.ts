@@ -51,6 +51,8 @@ function printMembers(config: RingConfig): string[] {
   for (const member of config.members) {
     setPort(member.port);
     lines.push(line(member.role, member.address.text));
+    if (member.location !== undefined)
+      lines.push(line('location', `${member.location} ${member.address.text}`));
   }
   setPort(config.port);
   return lines;

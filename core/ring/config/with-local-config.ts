@@ -1,7 +1,8 @@
 /** Applies the lines of `NAME.local.conf` about tickets and sites to booth.conf, and warns of names that it does not have. */
-import { isSameAddressText, type MemberId } from '../../base/address.ts';
 import { warning, type Problem } from '../../base/problem.ts';
 import type { LocalSettings } from './local-config.ts';
+import { sitesAt } from './locations.ts';
+import { isMemberName } from './member-name.ts';
 import type { RingConfig } from './model.ts';
 import type { Code } from '../../base/codes.ts';
 import { nameHint } from '../../base/spelling.ts';
@@ -38,16 +39,14 @@ export function withLocalConfig(
   ];
   const tickets = config.tickets.map((ticket) => {
     const found = failoverSites.find((one) => one.ticket === ticket.name);
-    const sites = found?.sites.flatMap((site) => siteId(config, site) ?? []) ?? [];
+    const sites = found?.sites.flatMap((place) => sitesAt(config.members, place)) ?? [];
     // A list of strangers would leave the ticket to nobody.
-    return sites.length === 0 ? ticket : { ...ticket, failoverSites: sites };
+    return sites.length === 0
+      ? ticket
+      : { ...ticket, failoverSites: [...new Set(sites.map(({ id }) => id))] };
   });
   return { config: { ...config, tickets }, problems };
 }
-
-const siteId = ({ members }: RingConfig, text: string): MemberId | null =>
-  members.find(({ role, address }) => role === 'site' && isSameAddressText(address.text, text))
-    ?.id ?? null;
 
 /** What booth.conf does not have: the ticket, else each unknown site. */
 const straysOf = (
@@ -56,7 +55,9 @@ const straysOf = (
   sites: readonly string[] = [],
 ): readonly string[] =>
   config.tickets.some(({ name }) => name === ticket)
-    ? sites.filter((site) => siteId(config, site) === null).map((site) => `site ${site}`)
+    ? sites
+        .filter((site) => sitesAt(config.members, site).length === 0)
+        .map((site) => `${isMemberName(site) ? 'site in a location' : 'site'} ${site}`)
     : [
         `ticket "${ticket}"${nameHint(
           ticket,

@@ -26,6 +26,7 @@ export const serviceEvents = [
   'ran-without-ticket',
   'granted-without-quorum',
   'rival-site',
+  'commits-lost',
   'quorum-restored',
 ] as const;
 

@@ -29,6 +29,7 @@ export const CopiesDocument = Type.Object({
       address: Type.String(),
       isSelf: Type.Boolean(),
       isBehind: Type.Boolean(),
+      location: Type.Optional(Type.String()),
       /** Its daemon has acknowledged a renewal of the running lease. Only the holder knows that. */
       isAnswering: Type.Boolean(),
     }),
@@ -59,8 +60,9 @@ export function copiesDocument(
     passesSecrets: true,
     ...(state.sole === undefined ? {} : { isProvisional: true }),
     ...(state.floor === undefined || state.floor.value === NO_FLOOR ? {} : { hasFloor: true }),
-    sites: sites.map(({ id, address }) => ({
+    sites: sites.map(({ id, address, location }) => ({
       address: address.text,
+      ...(location === undefined ? {} : { location }),
       isSelf: id === self.id,
       isBehind: isBehind(copies, id),
       isAnswering: state.backers.some(({ member, until }) => member === id && until > now),

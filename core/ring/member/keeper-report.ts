@@ -60,6 +60,11 @@ export const KeeperSummary = Type.Object({
     Type.Boolean({ description: 'true: the service must not run with the data of this site' }),
   ),
   takeoverMs: Type.Number({ description: 'the estimated time to replay what is outstanding' }),
+  maxLagBytes: Type.Optional(
+    Type.Number({
+      description: 'how far a copy that writes do not wait for may lag, and still take over',
+    }),
+  ),
   preparation: Type.Optional(
     Type.Object(
       { move: name, state: Type.Enum(['busy', 'done', 'failed']), text },
@@ -100,6 +105,8 @@ export const KeeperReport = Type.Object({
   faultEpochMs: Type.Optional(Type.Number()),
   /** true: the keeper does not touch the disk of the service, so its silence is no sign of an outage. */
   servesWithoutKeeper: Type.Optional(Type.Boolean()),
+  /** true: its standby follows the holder closely, and answers queries. */
+  servesReads: Type.Optional(Type.Boolean()),
   obstacles: findings,
   warnings: findings,
   replicas: Type.Array(
@@ -138,6 +145,7 @@ export const stableSummaryParts = ({
 export const stableReportText = ({
   summary,
   outage,
+  servesReads,
   obstacles,
   warnings,
   replicas,
@@ -145,6 +153,7 @@ export const stableReportText = ({
   JSON.stringify([
     stableSummaryParts(summary),
     outage,
+    servesReads,
     [...obstacles, ...warnings].map(({ code }) => code),
     replicas.map(({ state }) => state),
   ]);

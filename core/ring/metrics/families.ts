@@ -32,6 +32,14 @@ export const families = {
     'gauge',
     'Longest time until another site begins to start the service, if the holder failed now.',
   ],
+  ticket_survives_location: [
+    'gauge',
+    '1 if another site would take over after the loss of the whole location of the holder.',
+  ],
+  ticket_location_failover_seconds: [
+    'gauge',
+    'Longest time until another site begins to start the service, if that location failed now.',
+  ],
   resource_failures: ['gauge', 'Failures of a resource at this site since its last cleanup.'],
   ticket_term: ['gauge', 'Term of the ticket.'],
   ticket_expire_seconds: [

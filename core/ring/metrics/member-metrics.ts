@@ -116,6 +116,13 @@ function ticketMetrics({ config, ring }: RingKnowledge, state: Readiness): Metri
     ticket_failover_seconds: state.tickets.flatMap(({ ticket, holder, failover }) =>
       seconds(holder === null ? null : (failover?.withinMs ?? null), { ticket }),
     ),
+    ticket_survives_location: state.tickets.flatMap(
+      ({ ticket, locationFailover: one }): Series[] =>
+        one ? [[{ ticket, location: one.location }, Number(one.obstacle === null)]] : [],
+    ),
+    ticket_location_failover_seconds: state.tickets.flatMap(({ ticket, locationFailover: one }) =>
+      one ? seconds(one.withinMs, { ticket, location: one.location }) : [],
+    ),
     copy_behind: state.tickets.flatMap(({ ticket, copies = [] }) =>
       copies.map(({ site, isBehind }): Series => [{ ticket, site }, Number(isBehind)]),
     ),

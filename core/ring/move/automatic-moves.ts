@@ -1,5 +1,6 @@
 /** The step function that starts moves without an operator: failbacks to this site, and moves away from it if its service fails. */
 import type { LogEvent } from '../../base/log-event.ts';
+import { areNeighbours } from '../config/locations.ts';
 import type { Failback } from '../config/preferred-site.ts';
 import type { RingKnowledge, SeenMember } from '../readiness/reachability.ts';
 import { observationOf, otherSites, type SiteFacts, isOutdated } from '../readiness/ready-sites.ts';
@@ -45,8 +46,11 @@ export interface AutomationContext {
   /** The minute of the day, by the clock of this host. */
   readonly minute: number;
   readonly self: string;
-  /** The tickets that prefer this site, with their policies. */
-  readonly failbacks: ReadonlyMap<string, Failback>;
+  /** The tickets that prefer this site, or its location. `homes`: the addresses of all preferred sites. */
+  readonly failbacks: ReadonlyMap<
+    string,
+    { readonly policy: Failback; readonly homes: readonly string[] }
+  >;
   /** The setting of this host; null: it follows the ring. */
   readonly movesOnFailure: boolean | null;
   readonly holderOf: (ticket: string) => KnownHolder;
@@ -102,11 +106,11 @@ export function stepAutomation(
   };
   if (input.kind === 'ended') noteEnd(turn, input);
   else
-    for (const ticket of context.failbacks.keys()) {
+    for (const [ticket, { homes }] of context.failbacks) {
       const { failback, open } = stateOf(turn, ticket);
       if (open?.purpose !== 'failback')
         update(turn, ticket, {
-          failback: watchHolder(failback, context.holderOf(ticket), context.self),
+          failback: watchHolder(failback, context.holderOf(ticket), homes),
         });
     }
   if (input.kind === 'reports') decideAll(turn, input.knowledge);
@@ -146,15 +150,20 @@ function decideAll(turn: Turn, knowledge: RingKnowledge): void {
 function decideFailback(turn: Turn, self: SeenMember, facts: SiteFacts): void {
   const { context } = turn;
   const { ticket } = facts.ticket;
-  const policy = context.failbacks.get(ticket);
+  const { policy, homes = [] } = context.failbacks.get(ticket) ?? {};
   const { failback: before, open } = stateOf(turn, ticket);
   if (open !== null) return;
   if (policy === undefined) return update(turn, ticket, { failback: idle.failback });
   const couldReturn =
-    isAway(before, context.holderOf(ticket), context.self) && couldMove('failback', self, facts);
+    isAway(before, context.holderOf(ticket), homes) && couldMove('failback', self, facts);
   const failback = couldReturn ? foundReady(before, context.nowMs) : unsettled(before);
   update(turn, ticket, { failback });
-  if (isDue(policy, failback, context.minute))
+  if (!isDue(policy, failback, context.minute)) return;
+  // Only one site of a location may begin the move.
+  const first = otherSites(facts).find(
+    (one) => homes.includes(one.address) && couldMove('failback', one, facts),
+  );
+  if (first === self)
     request(turn, { ticket, site: context.self, user: 'failback', purpose: 'failback' });
 }
 
@@ -171,7 +180,10 @@ function decideOnFailure(turn: Turn, self: SeenMember, facts: SiteFacts): void {
   const site = otherSites(facts)
     .toSorted(
       (a, b) =>
-        Number(isOutdated(a, facts)) - Number(isOutdated(b, facts)) || rankOf(a) - rankOf(b),
+        Number(isOutdated(a, facts)) - Number(isOutdated(b, facts)) ||
+        Number(areNeighbours(b.member, self.member)) -
+          Number(areNeighbours(a.member, self.member)) ||
+        rankOf(a) - rankOf(b),
     )
     .find((one) => couldMove('move-on-failure', one, facts))?.address;
   if (

@@ -18,10 +18,10 @@ export interface Watch {
 export const newWatch = (): Watch => ({ holder: '', ready: null, isLeft: false });
 
 /** Call it after every change of the holder. */
-export function watchHolder(watch: Watch, holder: KnownHolder, home: string): Watch {
+export function watchHolder(watch: Watch, holder: KnownHolder, homes: readonly string[]): Watch {
   const text = holder.kind === 'site' ? `${holder.address} ${String(holder.term)}` : holder.kind;
   if (text === watch.holder) return watch;
-  const isHome = holder.kind === 'site' && holder.address === home;
+  const isHome = holder.kind === 'site' && homes.includes(holder.address);
   const isLeft = holder.kind === 'nobody' || (watch.isLeft && !isHome);
   return { holder: text, ready: null, isLeft };
 }
@@ -43,8 +43,8 @@ export function foundReady(watch: Watch, nowMs: number): Watch {
 export const leaveIt = (watch: Watch): Watch => ({ ...watch, isLeft: true });
 
 /** Whether another site holds the ticket because of a failover. */
-export const isAway = (watch: Watch, holder: KnownHolder, home: string): boolean =>
-  !watch.isLeft && holder.kind === 'site' && holder.address !== home;
+export const isAway = (watch: Watch, holder: KnownHolder, homes: readonly string[]): boolean =>
+  !watch.isLeft && holder.kind === 'site' && !homes.includes(holder.address);
 
 /** Whether a ticket that is away has to return now. `minute` is the minute of the day, by the clock of this host. */
 export function isDue(failback: Failback, { ready }: Watch, minute: number): boolean {

@@ -1,5 +1,6 @@
 /** Answers what would happen if the holder of a ticket died now: which sites would take over and when, or why none would. */
 import type { TicketConfig } from '../config/model.ts';
+import { areNeighbours } from '../config/locations.ts';
 import { isWitness } from '../config/witness-address.ts';
 import { databaseTroubles } from '../report/database-troubles.ts';
 import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
@@ -66,7 +67,9 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
     );
   const waitMs = gateWaitMs(facts);
   if (waitMs === Infinity) return none('paused', PAUSED);
-  const ordered = elected.toSorted((a, b) => standsMs(a, facts) - standsMs(b, facts));
+  const ordered = nearestOf(elected, facts).toSorted(
+    (a, b) => standsMs(a, facts) - standsMs(b, facts),
+  );
   const firstMs = Math.min(...ordered.map((site) => standsMs(site, facts)));
   return {
     sites: ordered.map(({ address }) => address),
@@ -78,6 +81,13 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
       ),
     obstacle: null,
   };
+}
+
+/** A site of an earlier release, or with other labels, gives the neighbours of the holder no head start. */
+function nearestOf(sites: readonly SeenMember[], facts: OutlookFacts): readonly SeenMember[] {
+  const near = sites.filter(({ member }) => areNeighbours(member, facts.holder?.member));
+  const firstMs = Math.min(...near.map((site) => standsMs(site, facts)));
+  return sites.filter((site) => near.includes(site) || standsMs(site, facts) <= firstMs);
 }
 
 /** A site with an older definition lets the others go first, if its release can do that and it gets their reports. */

@@ -31,3 +31,27 @@ export const FailoverOutlook = Type.Object(
 );
 
 export type FailoverOutlook = Static<typeof FailoverOutlook>;
+
+export const LocationOutlook = Type.Object(
+  {
+    location: Type.String(),
+    ...FailoverOutlook.properties,
+    loss: Type.Optional(
+      Type.Object(
+        {
+          lagBytes: orNull(
+            Type.Number({ description: 'what those sites have last lacked; null: unknown' }),
+          ),
+          maxBytes: Type.Number({ description: 'a site that lacks more does not take over' }),
+        },
+        { description: 'present: writes do not wait for those sites' },
+      ),
+    ),
+  },
+  {
+    description:
+      'what would happen if the whole location of the holder were lost now; absent: it has none',
+  },
+);
+
+export type LocationOutlook = Static<typeof LocationOutlook>;

@@ -122,7 +122,7 @@ export function contactAgoMs({ heardAgoMs, latest }: Contact): number | null {
 }
 
 /** A busy member needs so long for an answer. */
-const ANSWER_MS_MIN = 1500;
+export const ANSWER_MS_MIN = 1500;
 
 /**
  * The longest time without a packet between this member and another one, if either holds a ticket: the holder sends at

@@ -80,6 +80,11 @@ export const databaseTroubles = {
     means:
       'the host of a site lacks something that the database needs, or a standby has other client rules or important settings than the primary',
   },
+  'commits-lost': {
+    severity: 'warning',
+    means:
+      'with `replication: nearby`, a site has taken over without the sites that may have later commits',
+  },
   'commits-unsynced': {
     severity: 'notice',
     means:

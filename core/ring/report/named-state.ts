@@ -69,6 +69,11 @@ export const troubles = {
     severity: 'warning',
     means: 'the number of members is even: 1 member fewer would tolerate as many losses',
   },
+  'location-fatal': {
+    severity: 'warning',
+    means:
+      'one location has all sites or at least half of the votes, so its loss would stop all automatic tickets',
+  },
   'member-silent': { severity: 'error', means: 'a member does not answer' },
   'witness-unset': {
     severity: 'error',

@@ -28,6 +28,9 @@ export const TicketDocument = Type.Object(
     role: Type.Enum(['init', 'follower', 'candidate', 'leader']),
     term: count,
     leaseLeftMs: orNull(spanMs),
+    lastHolder: Type.Optional(
+      Type.String({ description: 'with the state `unknown`: the site that has lost the ticket' }),
+    ),
     successor: Type.Optional(
       Type.String({
         description:
@@ -104,6 +107,7 @@ export const RingDocument = Type.Object(
         address: Type.String(),
         role,
         port: Type.Integer(),
+        location: Type.Optional(Type.String()),
         isServer: Type.Boolean(),
         heard: orNull(HeardDocument),
       }),
@@ -130,3 +134,9 @@ export const UpDocument = Type.Object(
   { title: 'UpHere' },
 );
 export type UpDocument = Static<typeof UpDocument>;
+
+export const StandbyDocument = Type.Object(
+  { ticket: Type.String(), isStandbyHere: Type.Boolean() },
+  { title: 'StandbyHere' },
+);
+export type StandbyDocument = Static<typeof StandbyDocument>;

@@ -26,10 +26,14 @@ export const ringDocument = (member: Member, moment: Moment): RingDocument => ({
   isJournalUsable: member.journalFailure === null,
   tickets: ticketDocuments(member, moment),
   ...changeUnderWay(member, moment),
-  members: member.setup.config.members.map(({ id, role, address, port }) => {
+  members: member.setup.config.members.map(({ id, role, address, port, location }) => {
     const peer = member.peers.get(id);
     const place = { address: address.text, role, port, isServer: peer === undefined };
-    return { ...place, heard: peer === undefined ? null : heardOf(peer, moment) };
+    return {
+      ...place,
+      ...(location === undefined ? {} : { location }),
+      heard: peer === undefined ? null : heardOf(peer, moment),
+    };
   }),
 });
 
@@ -53,7 +57,7 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
     mode: config.mode,
     state: leader !== null ? 'granted' : isKnown ? 'nobody' : 'unknown',
     leader: leader === null ? null : addressOf(member, leader),
-    ...successorOf(member, slot, leader),
+    ...sitesAroundGap(member, slot, leader),
     isHeldHere: isHeldHere(slot, moment),
     role: state.role,
     term: shown?.term ?? state.term,
@@ -68,13 +72,15 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
   };
 }
 
-function successorOf(
+function sitesAroundGap(
   member: Member,
   { state }: TicketSlot,
   leader: MemberId | null,
-): Pick<TicketDocument, 'successor'> {
-  const successor = leader === null ? shownRevoke(state)?.successor : undefined;
-  return successor === undefined ? {} : { successor: addressOf(member, successor) };
+): Pick<TicketDocument, 'successor' | 'lastHolder'> {
+  if (leader !== null) return {};
+  const [successor, { holder }] = [shownRevoke(state)?.successor, state];
+  if (successor !== undefined) return { successor: addressOf(member, successor) };
+  return holder.kind === 'member' ? { lastHolder: addressOf(member, holder.id) } : {};
 }
 
 /**

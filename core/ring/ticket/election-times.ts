@@ -1,6 +1,8 @@
 /** Calculates when a site stands for election after a loss, so that it does not ask for votes that it cannot get. */
 import type { MemberId } from '../../base/address.ts';
 import { type Instant, after, earlier, later } from '../../base/instant.ts';
+import { areNeighbours } from '../config/locations.ts';
+import { isBehind } from '../wire/copies.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import { declarationOf } from './declarations.ts';
 import { shortestLeaseMs } from './lease-times.ts';
@@ -9,6 +11,9 @@ import { type TicketContext, type Turn, change, isSite } from './turn.ts';
 import { successorOf } from './successor.ts';
 
 const JITTER_MS_MAX = 1000;
+/** With locations, the neighbours of the last holder need a head start. Together with the jitter, it stays well below a second. */
+const LOCATED_JITTER_MS_MAX = 200;
+const HEAD_START_MS = 500;
 
 /** `extraMs`: a site that did not see the loss itself comes later than one that did. */
 export const electionAfterLoss = (endedAt: Instant, context: TicketContext, extraMs = 0): Instant =>
@@ -73,7 +78,25 @@ export function electionDueAt(state: TicketState, context: TicketContext): Insta
   const turns = isIdle
     ? Math.max(1, config.failoverSites?.length ?? 1)
     : sitesAhead(state, context);
-  return after(at, turns * turnMs(config) + (isIdle ? config.expireMs : 0));
+  return after(
+    at,
+    turns * turnMs(config) + (isIdle ? config.expireMs : 0) + headStartMs(state, context),
+  );
+}
+
+/** The sites in the location of the last holder, or of its successor. That site is among them. */
+function sitesNearHolder({ holder }: TicketState, { members }: TicketContext): readonly MemberId[] {
+  const id = holder.kind === 'member' ? (holder.successor ?? holder.id) : null;
+  const last = members.find((one) => one.id === id);
+  if (last?.location === undefined) return [];
+  return members.flatMap((one) => (one.role === 'site' && areNeighbours(one, last) ? one.id : []));
+}
+
+/** It is short, because the whole location may be lost. A neighbour that is known to be ready gets longer (`yielded-tickets.ts`). */
+function headStartMs(state: TicketState, context: TicketContext): number {
+  const near = sitesNearHolder(state, context);
+  if (state.failedElections > 0 || near.includes(context.self.id)) return 0;
+  return near.filter((id) => !isBehind(state.copies, id)).length > 1 ? HEAD_START_MS : 0;
 }
 
 const turnMs = ({ expireMs, timeoutMs }: TicketContext['config']): number =>
@@ -99,13 +122,15 @@ export function standsWithinMs(state: TicketState, context: TicketContext): numb
   return Math.ceil(Math.max(dueMs(state), dueMs(afterRenewal)));
 }
 
-/** The last holder has had its turn, and after a first try so have the others. */
-function sitesAhead(
-  { holder, failedElections }: TicketState,
-  { config, self }: Pick<TicketContext, 'config' | 'self'>,
-): number {
+/** The last holder has had its turn, and after a first try so have the others. Its neighbours and the other sites form two queues. */
+function sitesAhead(state: TicketState, context: TicketContext): number {
+  const [{ holder, failedElections }, { config, self }] = [state, context];
+  if (config.failoverSites === undefined) return 0;
   const lost = holder.kind === 'member' ? holder.id : null;
-  const others = (config.failoverSites ?? []).filter((id) => id !== lost);
+  const near = sitesNearHolder(state, context);
+  const others = config.failoverSites.filter(
+    (id) => id !== lost && near.includes(id) === near.includes(self.id),
+  );
   return failedElections > 0 || successorOf(holder) === self.id
     ? 0
     : Math.max(0, others.indexOf(self.id));
@@ -146,12 +171,17 @@ export const promiseEnd = ({ promise }: TicketState, now: Instant): Instant =>
 
 /**
  * A random wait within this site's slot, so that two sites rarely stand for election at the same time.
- * All slots together are min(timeout, 1 s) long.
+ * All slots together are at most min(timeout, 1 s) long.
  */
 export function jitterMs(context: TicketContext): number {
   const ranked = rankedSites(context);
   const slot = ranked.indexOf(context.self.id);
-  const slotMs = longestJitterMs(context.config) / Math.max(1, ranked.length);
+  const isLocated = context.members.some(({ location }) => location !== undefined);
+  const allMs = Math.min(
+    longestJitterMs(context.config),
+    isLocated ? LOCATED_JITTER_MS_MAX : Infinity,
+  );
+  const slotMs = allMs / Math.max(1, ranked.length);
   return Math.floor((Math.max(0, slot) + context.random.next()) * slotMs);
 }
 

@@ -24,6 +24,7 @@ import {
   votesWithoutReport,
   type OutlookFacts,
 } from '../readiness/failover-outlook.ts';
+import { locationOutlook } from '../readiness/location-outlook.ts';
 import { FENCED } from './leftovers.ts';
 import { levelOf } from './level.ts';
 import { distinctNames, type MemberNames } from './member-names.ts';
@@ -239,6 +240,7 @@ function ticketState(
   const facts = { ticket, ring, holder, config, takenEpochMs: past.takenEpochMs };
   const standby = sitesThatCanRun(facts).map(({ address }) => address);
   const failover = failoverOutlook(facts);
+  const locationFailover = locationOutlook(facts);
   const [hasQuorum, standing] = [ring.spare >= 0, standingOf(ticket, holder, ring)];
   const findings = withOneGrant(ticketFindings(facts, standing, standby), ticket.ticket, standby);
   const stopping = findings.flatMap(({ code, member }) =>
@@ -251,6 +253,7 @@ function ticketState(
     holder,
     standby,
     failover,
+    locationFailover,
     reporter,
     isUnheld: ring.unheld.has(ticket.ticket),
     ...past,
@@ -262,6 +265,7 @@ function ticketState(
     verdict,
     level: levelOf(verdict, failover, facts),
     failover,
+    ...(locationFailover && { locationFailover }),
     ...copiesOf(facts),
     ...databasesOf(facts),
     ...headroomOf(facts),

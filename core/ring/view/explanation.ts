@@ -1,7 +1,7 @@
 /** Schemas of the answers that explain a ticket and the readiness of the ring. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import { FailoverOutlook, LocationOutlook } from '../readiness/outlook-document.ts';
 import { copiesField } from '../report/copy-report.ts';
 import { ClockDocument } from '../report/heard-reports.ts';
 import { leaseFields } from '../report/lease-report.ts';
@@ -147,6 +147,7 @@ export const RingMap = Type.Object({
       state: Type.Enum(['votes', 'barred', 'silent'], {
         description: 'barred: it answers, but its vote does not count',
       }),
+      location: Type.Optional(Type.String()),
       isServer: Type.Boolean({ description: 'the member that answers' }),
       isWitness: Type.Optional(Type.Boolean({ description: 'true: it is an object store' })),
     }),
@@ -176,6 +177,7 @@ const about = {
   verdict: Type.Optional(Verdict),
   level: Type.Optional(Type.Enum(namesIn(levels))),
   failover: Type.Optional(FailoverOutlook),
+  locationFailover: Type.Optional(LocationOutlook),
   headroomMs: leaseFields.headroomMs,
   copies: copiesField,
   databases: Type.Optional(

@@ -1,5 +1,6 @@
 /** Says in one sentence what would happen if the holder of a ticket died now. */
-import type { FailoverOutlook } from '../readiness/outlook-document.ts';
+import { sizeText } from '../../base/byte-size.ts';
+import type { FailoverOutlook, LocationOutlook } from '../readiness/outlook-document.ts';
 
 export function outlookText(
   holder: string,
@@ -11,4 +12,10 @@ export function outlookText(
   // Rounded up, because it is a promise.
   const time = withinMs === null ? '' : ` within ${String(Math.ceil(withinMs / 1000))} s`;
   return `if ${holder} fails, ${sites.join(' or ')} takes over${time}`;
+}
+
+export function locationText(outlook: LocationOutlook): string {
+  const { location, loss } = outlook;
+  const cost = loss ? `, and may lose up to about ${sizeText(loss.maxBytes)} of writes` : '';
+  return `${outlookText(`all of ${location}`, outlook)}${cost}`;
 }

@@ -1,6 +1,7 @@
 /** Finds what is wrong with the ring as a whole: missing members, differences, and how many more losses it tolerates. */
 import { isWitness } from '../config/witness-address.ts';
 import { pathFindings } from './path-findings.ts';
+import { fatalLocations } from '../readiness/location-outlook.ts';
 import { ringVotes, type RingVotes } from '../readiness/ring-votes.ts';
 import { unheldTickets } from '../readiness/unheld-tickets.ts';
 import { cutOffFrom, type CutOff } from './without-quorum.ts';
@@ -57,6 +58,9 @@ export function ringState(knowledge: RingKnowledge): RingState {
     findings: [
       ...(ownFault === null ? [] : [ownFaultFinding(ownFault, knowledge)]),
       ...(needsQuorum ? quorumFindings(seen, voters, quorum) : []),
+      ...fatalLocations(needsQuorum ? knowledge.config.members : []).map((text) =>
+        finding('location-fatal', null, text),
+      ),
       ...otherKeyFindings(seen, ownFault, knowledge),
       ...seen.flatMap((one) =>
         blameless.includes(one) ? [] : memberFindings(knowledge, one, seen),
@@ -76,7 +80,12 @@ export const withoutVotes = (ring: RingState, { state }: TicketDocument): RingSt
   findings: ring.findings.filter((one) => !ABOUT_QUORUM.includes(one.code)),
 });
 
-const ABOUT_QUORUM: readonly Trouble[] = ['no-quorum', 'no-spare-member', 'even-members'];
+const ABOUT_QUORUM: readonly Trouble[] = [
+  'no-quorum',
+  'no-spare-member',
+  'even-members',
+  'location-fatal',
+];
 
 /** What a member that is not among `present` has done `since` a time. */
 export function lossText(one: SeenMember, seen: readonly SeenMember[]): string {

@@ -16,6 +16,7 @@ export function ringMap({ seen, present }: RingState): RingMap {
       address: one.address,
       role: one.member.role,
       state: present.includes(one) ? 'votes' : one.isThere ? 'barred' : 'silent',
+      ...(one.member.location === undefined ? {} : { location: one.member.location }),
       isServer: one.isSelf,
       ...(isWitness(one.member) ? { isWitness: true } : {}),
     })),

@@ -264,10 +264,14 @@ function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): 
   if (isDown && canTake !== '') return verdict(state, weight, `${text}${canTake}`);
   if (obstacle === null) {
     const next = `${text}; next: ${sites.join(' or ')}`;
-    if (doubts === '') return verdict(state, weight, `${next} (${readyText(facts)})`);
+    if (doubts === '')
+      return withLocation(facts, verdict(state, weight, `${next} (${readyText(facts)})`));
     // "not confirmed" and a possible loss of data still have to be said.
     const rest = readyText(facts).replace(/^ready(?:, |$)/, '');
-    return verdict(state, atLeastWarning(weight), `${next} (${doubts}${rest && `, ${rest}`})`);
+    return withLocation(
+      facts,
+      verdict(state, atLeastWarning(weight), `${next} (${doubts}${rest && `, ${rest}`})`),
+    );
   }
   if (isDown) return verdict(state, weight, `${text}; ${obstacle.message}`);
   if (obstacle.cause === 'unconfirmed')
@@ -284,6 +288,25 @@ function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): 
       `${text}; ${obstacle.message}${canTake}`,
     );
   return verdict(state, atLeastWarning(weight), `${text}; UNPROTECTED: ${obstacle.message}`);
+}
+
+/** Adds what the loss of the holder's whole location would do, if that differs. */
+function withLocation(facts: VerdictFacts, found: Verdict): Verdict {
+  const { locationFailover: outlook, failover } = facts;
+  if (outlook === undefined || outlook.sites.join() === failover.sites.join()) return found;
+  const { location, sites, obstacle } = outlook;
+  const head = `${found.text}; without ${location}: `;
+  if (obstacle === null)
+    return {
+      ...found,
+      text: `${head}${sites.join(' or ')} (${readyText({ ...facts, failover: outlook })})`,
+    };
+  const word = obstacle.cause === 'unconfirmed' ? 'not confirmed' : 'NO FAILOVER';
+  return {
+    ...found,
+    weight: atLeastWarning(found.weight),
+    text: `${head}${word}, because ${obstacle.message}`,
+  };
 }
 
 /** Says "ready" only of sites that have confirmed it. */

@@ -1,5 +1,5 @@
 /** What the first line about a ticket is made from. */
-import type { FailoverOutlook } from '../readiness/outlook-document.ts';
+import type { FailoverOutlook, LocationOutlook } from '../readiness/outlook-document.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import type { Standing } from '../report/named-state.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
@@ -15,6 +15,7 @@ export interface VerdictFacts {
   /** Sites that are ready to take the ticket, in the order of booth.conf. */
   readonly standby: readonly string[];
   readonly failover: FailoverOutlook;
+  readonly locationFailover?: LocationOutlook | undefined;
   /** The member from whose report the holder is known; null: this member knows it itself. */
   readonly reporter: string | null;
   /** The reports prove that no site holds the ticket. */

@@ -91,6 +91,12 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
   /** A holder that is cut off, or whose daemon is gone, still commits until its lease ends. */
   const leaseAtRiskMs = (): number =>
     book.primary !== null && !hasMajority(book.primary) ? (plan.tickets[0]?.expireMs ?? 0) : 0;
+  /** With `nearby`, a distant standby must be current, but commits need not wait for it. */
+  const isFollowing = ({ address, location }: DatabaseSite, { keeper, site }: SiteAgent): boolean =>
+    keeper?.last?.note.awaits.includes(address) === true ||
+    (plan.nearbyLagBytes !== undefined &&
+      location !== site.location &&
+      keeper?.last?.report.replicas.find((one) => one.site === address)?.state === 'async');
   const stragglers = (): SiteAgent[] => {
     const primary = all.find(({ site }) => site.process?.role === 'primary' && isGranted(site));
     return all.filter(
@@ -99,8 +105,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
         site !== primary.site &&
         peersOf(primary.site).includes(site.name) &&
         keeper?.last?.memory.followProblem?.kind !== 'ahead' &&
-        (primary.keeper?.last?.note.awaits.includes(site.address) !== true ||
-          keeper?.last?.note.isStreaming !== true),
+        (!isFollowing(site, primary) || keeper?.last?.note.isStreaming !== true),
     );
   };
   const report = (text: string): void => {

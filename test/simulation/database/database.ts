@@ -93,6 +93,7 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
     .map(({ name, address }): DatabaseSite => ({
       name,
       address,
+      location: hostOf(ring, name).member.location,
       disk: first,
       process: null,
       isDown: false,
@@ -111,6 +112,7 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
     sites,
     reach,
     chunks: [],
+    nearbyLagBytes: scene.plan.nearbyLagBytes,
     random: stream(scene.plan.seed, 'database'),
     ticket: scene.plan.tickets[0]?.name ?? '',
     ledger: commitLedger({ ring, sites, reach }, scene, first),

@@ -18,7 +18,7 @@ import {
 } from '../../../site/simulation/plan.ts';
 import { drawGrant, sitesOf } from '../draw-acts.ts';
 import { drawFault, faultKinds, type FaultScope } from '../draw-faults.ts';
-import { RATE_SPREAD } from '../draw-plan.ts';
+import { RATE_SPREAD, type RingShape } from '../draw-plan.ts';
 import { withStoreFaults } from '../draw-witness.ts';
 import { databasePlan, databaseSite, FIRST_FAULT_MS, LASTING_MS } from '../scenarios/database.ts';
 import { host } from '../scenarios/plan-of.ts';
@@ -49,9 +49,9 @@ const MAY_LAST: ReadonlySet<PlanItem['kind']> = new Set([
 const mayLast = (item: PlanItem): boolean =>
   MAY_LAST.has(item.kind) && !(item.kind === 'data' && item.trouble === 'slow checkpoint');
 
-export function drawRecoveryPlan(seed: number): Plan {
+export function drawRecoveryPlan(seed: number, sizes: RingShape['sizes'] = SIZES): Plan {
   const random = stream(seed, 'recovery plan');
-  const hosts = drawHosts(random);
+  const hosts = drawHosts(random, sizes);
   const sites = sitesOf({ hosts });
   const plain = databasePlan({
     hosts,
@@ -87,8 +87,8 @@ export function drawRecoveryPlan(seed: number): Plan {
   };
 }
 
-function drawHosts(random: Random): HostPlan[] {
-  const [sites, arbitrators] = pick(random, SIZES);
+function drawHosts(random: Random, sizes: RingShape['sizes']): HostPlan[] {
+  const [sites, arbitrators] = pick(random, sizes);
   return Array.from({ length: sites + arbitrators }, (_, index) => {
     const name = String.fromCharCode(65 + index);
     return {

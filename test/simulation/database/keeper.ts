@@ -77,7 +77,8 @@ export function startKeeper(
     run: String(keeper.pid),
     resource: hostOf(ring, site.name).pacemaker === null ? resourceOf(ticket) : ticket,
     ticket,
-    maxLagBytes: null,
+    maxLagBytes: world.nearbyLagBytes ?? null,
+    isNearby: world.nearbyLagBytes !== undefined,
     keepWalBytes: 1 << 30,
   };
   const link = linkToRing(world, site, ask, keeper);
@@ -113,6 +114,7 @@ export function startKeeper(
       host: null,
       holdFor: step.holdFor,
     });
+    site.warnsOfLoss = step.report.warnings.some(({ code }) => code === 'commits-lost');
     link.publish(step.report, { ...step.note, poolers: site.poolers });
     if (keeper.isOutdated && wanted !== 'promote' && isIdle(step)) keeper.isAlive = false;
     onStep();

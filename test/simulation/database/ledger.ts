@@ -1,7 +1,7 @@
 /**
- * Checks that no primary lacks an acknowledged commit. It accepts only the three losses that docs/postgresql-failures.md lists and that can
+ * Checks that no primary lacks an acknowledged commit. It accepts only the four losses that docs/postgresql-failures.md lists and that can
  * occur here, and counts them: a forced grant that has taken effect, and before the ring has had time to store the floor, a snapshot or a
- * lost journal while those that could reveal it do not answer.
+ * lost journal while those that could reveal it do not answer, or with `nearby` the loss of several sites.
  */
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import type { Observation } from '../../../site/simulation/observation.ts';
@@ -14,6 +14,8 @@ import type { DatabaseSite, DataDisk } from './server.ts';
 export type CommitLedger = ReturnType<typeof commitLedger>;
 
 export const SNAPSHOT_LOSSES = 'seeds that lose a commit under the exception for snapshots';
+
+export const LOCATION_LOSSES = 'losses after the loss of a location';
 
 /** Reports that a fault has delayed arrive within this time after its end. */
 const AFTERMATH_MS = 15_000;
@@ -76,10 +78,30 @@ export function commitLedger(
     );
     return members.some(hasForgotten) && 2 * missing.length > members.length;
   };
+  /** locations.md: at least two sites had the commit, none that is current can deliver it, and the keeper has said so. */
+  const hasLostLocation = (site: DatabaseSite): boolean => {
+    if (scene.plan.nearbyLagBytes === undefined) return false;
+    const hasLostData = (one: DatabaseSite): boolean =>
+      book.reverted.has(one) || one.disk.system !== first.system;
+    const owners = sites.filter(
+      (one) =>
+        one !== site &&
+        isCurrentFor(site, one) &&
+        (hasRecord(one.disk.last, book.acknowledged) || hasLostData(one)),
+    );
+    return (
+      owners.length > 1 &&
+      owners.every(
+        (one) => hasLostData(one) || reach.wasSilent(one.name, site.name, AFTERMATH_MS),
+      ) &&
+      (site.warnsOfLoss === true || owners.some((one) => book.reverted.has(one)))
+    );
+  };
   const excuseFor = (site: DatabaseSite, { last, system }: DataDisk): string | null => {
     if (system !== first.system) return null;
     if (book.forced.has(site.name)) return 'a forced grant';
     if (!hasRecord(last, book.settled)) return null;
+    if (hasLostLocation(site)) return 'the loss of a location';
     const why = book.reverted.has(site) ? whyUnrevealed(site) : null;
     if (why !== null) return `a young snapshot ${why}`;
     return mayHaveLostRecord(site) ? 'a lost journal' : null;
@@ -106,7 +128,8 @@ export function commitLedger(
       orphan: isOwn ? book.acknowledged : null,
       acknowledged: common,
       settled: recordAt(common, book.settled.lsn),
-      lostMs: scene.nowMs(),
+      // The ring must recover from the loss of a location without an operator.
+      lostMs: excuse === 'the loss of a location' ? book.lostMs : scene.nowMs(),
     });
   };
   const force = (host: string): void => {

@@ -44,6 +44,9 @@ export interface ServerProcess {
 export interface DatabaseSite {
   readonly name: string;
   readonly address: string;
+  readonly location?: string | undefined;
+  /** Its keeper has last reported that commits may be lost. */
+  warnsOfLoss?: boolean;
   disk: DataDisk;
   process: ServerProcess | null;
   /** Carries out the orders that do not concern the WAL. */
@@ -83,6 +86,7 @@ export interface DatabaseWorld {
   readonly sites: readonly DatabaseSite[];
   readonly ledger: CommitLedger;
   readonly reach: Reach;
+  readonly nearbyLagBytes?: number | undefined;
   /** All that keepers have read for each other. */
   readonly chunks: { readonly record: WalRecord; readonly from: DatabaseSite }[];
 }
@@ -162,6 +166,15 @@ export function carry(
     world.ring.links.carry(from.name, to.name, arrive);
 }
 
+const DISTANT_LAG_BYTES = 500;
+
+/** A standby in another location is often a few records behind. */
+function lastSent({ random }: DatabaseWorld, from: DatabaseSite, to: DatabaseSite): WalRecord {
+  const { last } = from.disk;
+  if (from.location === to.location || chance(random, 0.4)) return last;
+  return recordAt(last, Math.max(to.disk.last.lsn, last.lsn - DISTANT_LAG_BYTES * random.next()));
+}
+
 /** Like PostgreSQL, a standby compares only the numbers of timelines and positions. */
 function sendWal(
   world: DatabaseWorld,
@@ -169,11 +182,12 @@ function sendWal(
   sender: ServerProcess,
   isClosing = false,
 ): void {
-  const [{ last, system }, { nowMs }] = [from.disk, world.ring.time];
+  const [{ system }, { nowMs }] = [from.disk, world.ring.time];
   for (const to of world.sites) {
     const following = to.process?.following;
     if (following?.host !== from.address || to.process?.isRecovering === true) continue;
     if (suffers(world, to, 'full') || to.disk.last.lsn < oldestLsnFor(world, to, from)) continue;
+    const last = isClosing ? from.disk.last : lastSent(world, from, to);
     carry(world, from, to, () => {
       const own = to.disk.last;
       if (

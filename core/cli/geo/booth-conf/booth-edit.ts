@@ -37,6 +37,10 @@ export async function ticketUpdate(call: Call, terminal: Terminal): Promise<Exit
   const exit = await changeConfig(call, terminal, (file) =>
     updateTicket(file, { name, options: options.value }, call.flags.has('--force')),
   );
+  return withActivation(exit, call, terminal);
+}
+
+export function withActivation(exit: ExitCode, call: Call, terminal: Terminal): ExitCode {
   const next = `all members use the change after "geo booth sync --activate${ringWords(call.flags)}"`;
   if (exit === exitCode.success && isInUse(call)) tell(terminal, 'info', next);
   return exit;

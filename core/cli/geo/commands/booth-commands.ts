@@ -144,6 +144,24 @@ const memberCommands: readonly Command[] = [
     run: async (...call) => (await import('../members/booth-member.ts')).changeMembers(...call),
   },
   {
+    name: 'booth location set',
+    takes: '<location> <member>...',
+    does: 'name the members that can fail together, such as those of one data centre; a site then fails over to its neighbours first',
+    flags: [...ringFlags, '--state-dir', '--dry-run'],
+    example: 'booth location set paris 192.0.2.11 192.0.2.12',
+    run: async (...call) =>
+      (await import('../booth-conf/booth-location.ts')).changeLocation(...call),
+  },
+  {
+    name: 'booth location remove',
+    takes: '<location>',
+    does: 'remove a location from the configuration; its members stay in the ring',
+    flags: [...ringFlags, '--state-dir', '--dry-run'],
+    example: 'booth location remove paris',
+    run: async (...call) =>
+      (await import('../booth-conf/booth-location.ts')).changeLocation(...call),
+  },
+  {
     name: 'booth member restrict',
     takes: '<address>',
     does: 'revoke the right of an arbitrator to run programs on the other members, as if it had been invited with --vote-only',

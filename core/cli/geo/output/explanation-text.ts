@@ -4,7 +4,7 @@ import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { Explanation, ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
 import { withNames } from '../../../ring/view/member-names.ts';
-import { outlookText } from '../../../ring/view/outlook-text.ts';
+import { locationText, outlookText } from '../../../ring/view/outlook-text.ts';
 import { NO_QUORUM_NEEDED, toleranceText } from '../../../ring/view/tolerance.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
@@ -48,14 +48,19 @@ export function outlookLines({
   holder,
   standbySites,
   failover,
+  locationFailover,
   headroomMs,
-}: Pick<Explanation, 'holder' | 'standbySites' | 'failover' | 'headroomMs'>): readonly string[] {
+}: Pick<
+  Explanation,
+  'holder' | 'standbySites' | 'failover' | 'locationFailover' | 'headroomMs'
+>): readonly string[] {
   if (holder === null)
     return [`sites that can take the ticket: ${standbySites.join(', ') || 'none'}`];
   if (failover === undefined)
     return [`sites that can take over: ${standbySites.join(', ') || 'none'}`];
   return [
     outlookText(holder, failover),
+    ...(locationFailover === undefined ? [] : [locationText(locationFailover)]),
     ...(headroomMs === undefined
       ? []
       : [`the worst recent renewal of its short lease had ${spanText(headroomMs)} to spare`]),

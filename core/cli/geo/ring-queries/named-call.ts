@@ -1,5 +1,6 @@
 /** Lets commands take members by their names, and show them by their names. */
 import { parseAddress } from '../../../base/address.ts';
+import { locationNamed, locationsOf } from '../../../ring/config/locations.ts';
 import { addressNamed, withNames, type MemberNames } from '../../../ring/view/member-names.ts';
 import type { Call } from '../../terminal/command.ts';
 import type { FlagName } from '../../terminal/options.ts';
@@ -46,17 +47,28 @@ export async function withAddresses(typed: Call): Promise<Call> {
  */
 export async function mistypedMember(call: Call): Promise<Problem | null> {
   const { words, flags, command } = call;
-  const { misplacedName } = await import('./misplaced-name.ts');
-  const mistake = (await mistypedHost(call)) ?? (await misplacedName(call, () => knownNames(call)));
-  if (mistake !== null) return mistake;
-  const unresolved = [
+  const typed = [
     words[command.memberAt ?? -1],
     ...memberFlags.map((flag) => flags.get(flag)),
   ].filter(mayBeName);
+  const members = typed.length === 0 ? [] : await locatedMembers(call);
+  const locations = typed.filter((one) => locationNamed(members, one) !== undefined);
+  const wrong = locations.find(
+    (one) => command.takesLocation !== true && one !== flags.get('--to'),
+  );
+  if (wrong !== undefined)
+    return problem(
+      'member-unknown',
+      `"${wrong}" is a location, but this command needs one of its members; "geo status" lists them`,
+    );
+  const { misplacedName } = await import('./misplaced-name.ts');
+  const mistake = (await mistypedHost(call)) ?? (await misplacedName(call, () => knownNames(call)));
+  if (mistake !== null) return mistake;
+  const unresolved = typed.filter((one) => !locations.includes(one));
   if (unresolved.length === 0) return null;
   const names = Object.values(
     flags.has('--node') ? await remoteNames(call) : await knownNames(call),
-  );
+  ).concat(locationsOf(members));
   const written = await hostsInFile(call);
   const word = unresolved.find(
     (one) => !written.includes(one.toLowerCase()) && nameHint(one, names) !== '',
@@ -66,6 +78,14 @@ export async function mistypedMember(call: Call): Promise<Problem | null> {
   return (await resolveHostName(word)) === null
     ? problem('member-unknown', `"${word}" is not a member${nameHint(word, names)}`)
     : null;
+}
+
+export async function locatedMembers(
+  call: Call,
+): Promise<readonly { readonly location?: string }[]> {
+  if (!call.flags.has('--node')) return (await call.here.file()).config?.members ?? [];
+  const ready = await (await import('./ring-from-http.ts')).ringReadiness(call);
+  return (ready.ok ? ready.value.map?.members : null) ?? [];
 }
 
 async function mistypedHost(call: Call): Promise<Problem | null> {

@@ -83,7 +83,7 @@ function askSimulator(question: ForecastQuestion): Result<RingForecast, Problem>
 }
 
 function ticketText(
-  { ticket, expireMs, stopMs, now, better }: RingForecast['tickets'][number],
+  { ticket, expireMs, stopMs, now, better, locations = [] }: RingForecast['tickets'][number],
   config: TicketConfig | undefined,
 ): string {
   const stops = stopMs === 0 ? '' : `, stopping may take ${seconds(stopMs)}`;
@@ -91,6 +91,9 @@ function ticketText(
   const lines = [
     `${ticket}: expire ${seconds(expireMs)}${stops}`,
     `  the site of the holder is lost: ${failoverText(now)}`,
+    ...locations.map(
+      (one) => `  the holder is lost with all of ${one.location}: ${failoverText(one)}`,
+    ),
     `  its network is interrupted: an outage of up to ${seconds(now.bridgedMs)} stops nothing`,
     ...now.neededMembers.map(
       (address) => `  ${address} is lost: the resources stop, because no quorum is left`,
@@ -113,7 +116,7 @@ function adviceText(better: NonNullable<RingForecast['tickets'][number]['better'
 /** Seconds, as in booth.conf, so that the figures can be compared. */
 const seconds = (ms: number): string => secondsText(ms, Math.round);
 
-const failoverText = ({ failoverMs }: Forecast): string =>
+const failoverText = ({ failoverMs }: Pick<Forecast, 'failoverMs'>): string =>
   failoverMs === null
     ? 'no other site takes over'
     : `another site takes over after ${seconds(failoverMs.medianMs)}, at most ${seconds(failoverMs.slowestMs)}`;

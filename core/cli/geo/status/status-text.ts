@@ -142,7 +142,11 @@ function memberLines(
       ),
     ];
   const names = readiness?.memberNames ?? {};
-  const head = `Ring ${ring.name} as ${nameOf(names, ring.server)} sees it`;
+  const within = (address: string): string => {
+    const location = readiness?.map?.members.find((one) => one.address === address)?.location;
+    return location === undefined ? '' : ` in ${location}`;
+  };
+  const head = `Ring ${ring.name} as ${nameOf(names, ring.server)}${within(ring.server)} sees it`;
   if (readiness === null) return [folded(`${head}:`, 2), ...ring.peers.map(heardLine)];
   const { spare, peers, absent, needsQuorum = true } = readiness;
   const tone = spare > 0 || !needsQuorum ? 'good' : spare === 0 ? 'warning' : 'error';
@@ -157,7 +161,7 @@ function memberLines(
       if (isWitnessAddress(address))
         return entryText({ name, ...witnessEntry(address, isThere, readiness) }, 2, column, paint);
       const role = ring.peers.find((one) => one.address === address)?.role ?? '';
-      const place = name === address ? role : `${role} ${address}`;
+      const place = `${name === address ? role : `${role} ${address}`}${within(address)}`;
       const [state, weight] =
         isAssumed === true
           ? (['silent, which is normal for a booth daemon without a ticket', 'notice'] as const)

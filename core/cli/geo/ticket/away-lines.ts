@@ -1,5 +1,8 @@
 /** Lists tickets that are held by another site than their preferred one (`prefer` in NAME.local.conf). */
 import { isSameAddressText } from '../../../base/address.ts';
+import { sitesAt } from '../../../ring/config/locations.ts';
+import { isMemberName } from '../../../ring/config/member-name.ts';
+import type { RingMember } from '../../../ring/config/model.ts';
 import type { TicketPreference } from '../../../ring/config/preferred-site.ts';
 import type { ListedTicket } from '../../../client/ticket-list.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
@@ -15,10 +18,13 @@ export interface AwayTicket {
 export const awayTickets = (
   prefer: readonly TicketPreference[],
   tickets: readonly Pick<ListedTicket, 'ticket' | 'state' | 'leader'>[],
+  members: readonly RingMember[] = [],
 ): readonly AwayTicket[] =>
   prefer.flatMap(({ ticket, site, failback }) => {
     const held = tickets.find((one) => one.ticket === ticket);
-    const isAway = held?.state === 'granted' && !isSameAddressText(held.leader ?? '', site);
+    const homes = [site, ...sitesAt(members, site).map(({ address }) => address.text)];
+    const isAway =
+      held?.state === 'granted' && !homes.some((one) => isSameAddressText(held.leader ?? '', one));
     return isAway && failback.kind !== 'never' ? [{ ticket, site, failback: failback.kind }] : [];
   });
 
@@ -27,5 +33,5 @@ export function awayLines({ ticket, site, failback }: AwayTicket): string {
   const when =
     failback === 'manual' ? '' : '; it returns automatically unless an operator moved it';
   const command = stepText({ member: null, command: `geo move ${ticket} ${site}` });
-  return `${folded(`${ticket} is not at its preferred site ${site}${when}`, 2)}\n${foldedCommand(`  ${command}`, 4)}\n`;
+  return `${folded(`${ticket} is not at its preferred ${isMemberName(site) ? 'location' : 'site'} ${site}${when}`, 2)}\n${foldedCommand(`  ${command}`, 4)}\n`;
 }

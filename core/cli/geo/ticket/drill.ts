@@ -20,7 +20,7 @@ import {
   tellErrors,
 } from '../../terminal/terminal.ts';
 import { tellEnd } from './move.ts';
-import { addressOfSite, ticketAndSite } from './ticket-and-site.ts';
+import { targetOf, ticketAndSite } from './ticket-and-site.ts';
 import { watchMoves } from './watch-moves.ts';
 
 const ASK_MS = 30_000;
@@ -51,7 +51,7 @@ async function beginDrill(
   { ticket, site, wanted }: Wanted,
   { call, terminal }: { readonly call: Call; readonly terminal: Terminal },
 ): Promise<ExitCode> {
-  const to = site === null ? {} : { site: site === 'other' ? site : await addressOfSite(site) };
+  const to = site === null ? {} : { site: await targetOf(call, site) };
   const doubts = await failoverDoubts(peer, ticket);
   const begun = await askApi(peer, {
     method: 'POST',

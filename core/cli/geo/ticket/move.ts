@@ -21,7 +21,7 @@ import { askRing } from '../../../client/ask-ring.ts';
 import { reportsAt } from '../../../client/ring-knowledge.ts';
 import { ringReadiness } from '../ring-queries/ring-from-http.ts';
 import { planLines } from './move-lines.ts';
-import { addressOfSite, ticketAndSite } from './ticket-and-site.ts';
+import { addressOfSite, targetOf, ticketAndSite } from './ticket-and-site.ts';
 import { UNWATCHED, watchMoves, type MoveWatch, type WatchedMove } from './watch-moves.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
@@ -138,7 +138,7 @@ export async function openQuestion(
   }
   const peer = await selectedPeer(call);
   if (!peer.ok) return peer;
-  const site = to === null ? undefined : to === 'other' ? to : await addressOfSite(to);
+  const site = to === null ? undefined : await targetOf(call, to);
   const isForced = call.flags.has('--force') || call.flags.has('-F');
   return ok({ isJson: call.format === 'json', peer: peer.value, site, timeoutMs, isForced });
 }

@@ -1,10 +1,10 @@
 /** Runs `geo standby|unstandby`. A site in standby keeps its vote, but takes no ticket automatically. */
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { hasErrors, problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { setProperties } from '../../../cluster/cib/edit/property.ts';
+import { setSiteStandby } from '../../../cluster/cib/edit/site-standby.ts';
 import type { Cib } from '../../../cluster/cib/model.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
-import { isSiteInStandby, SITE_STANDBY } from '../../../cluster/cib/site-standby.ts';
+import { isSiteInStandby } from '../../../cluster/cib/site-standby.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { changeCib } from '../cib-access/change-cib.ts';
@@ -12,6 +12,9 @@ import { drainSite, openQuestion } from './move.ts';
 import { addressOfSite } from './ticket-and-site.ts';
 import { findServer } from '../../../client/find-server.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
+import { locationNamed, sitesAt } from '../../../ring/config/locations.ts';
+import { standbyOfSites } from '../../../operations/location-standby.ts';
+import { runChange } from '../../terminal/run-change.ts';
 
 /** The standby stays if a ticket cannot be moved away: its service then keeps running here. */
 export async function siteStandby(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -19,10 +22,38 @@ export async function siteStandby(call: Call, terminal: Terminal): Promise<ExitC
   if (!moves.ok) return tellErrors(terminal, [moves.error]);
   const target = await unknownTarget(call);
   if (target !== null) return tellErrors(terminal, [target]);
+  const all = await changeLocation(call, terminal, true);
+  if (all !== null) {
+    const exits = [all.exit];
+    for (const site of all.sites) exits.push(await drain(site, call, terminal));
+    return exits.find((exit) => exit !== exitCode.success) ?? exitCode.success;
+  }
   const changed = await change(call, terminal, true);
-  if (changed === null) return exitCode.failure;
-  const { site } = changed;
-  const until = `geo unstandby${ringWords(call.flags)}`;
+  return changed === null ? exitCode.failure : drain(changed.site, call, terminal);
+}
+
+/** Returns the sites that have made the change; null: the call names no location with sites. */
+async function changeLocation(
+  call: Call,
+  terminal: Terminal,
+  isOn: boolean,
+): Promise<{ readonly sites: readonly string[]; readonly exit: ExitCode } | null> {
+  const { members = [] } = (await call.here.file()).config ?? {};
+  const location = locationNamed(members, call.words.join(' ')) ?? '';
+  const all = sitesAt(members, location).map(({ address }) => address.text);
+  if (all.length === 0) return null;
+  const { steps, problems } = await runChange(call, terminal, (context) =>
+    standbyOfSites(context, all, isOn),
+  );
+  tellErrors(terminal, problems);
+  const sites = steps.filter((step) => !hasErrors(step.problems)).map(({ action }) => action);
+  if (sites.length === all.length) return { sites, exit: exitCode.success };
+  return { sites, exit: sites.length === 0 ? exitCode.failure : exitCode.partly };
+}
+
+async function drain(site: string, call: Call, terminal: Terminal): Promise<ExitCode> {
+  const [named = site] = call.words;
+  const until = `geo unstandby${named === site ? '' : ` ${named}`}${ringWords(call.flags)}`;
   const text = `${site} is in standby: it votes, but takes no ticket automatically until "${until}"`;
   tell(terminal, 'info', text);
   const exit = await drainSite({ ...call, words: [site] }, terminal);
@@ -36,6 +67,7 @@ export async function siteStandby(call: Call, terminal: Terminal): Promise<ExitC
 async function unknownTarget({ here, flags }: Call): Promise<Problem | null> {
   const [site, ring] = [flags.get('--to'), await here.ring()];
   if (site === undefined || !ring.ok) return null;
+  if (sitesAt(ring.value.config.members, site).length > 0) return null;
   const found = await findServer(ring.value.config, {
     site,
     self: ring.value.self,
@@ -45,6 +77,9 @@ async function unknownTarget({ here, flags }: Call): Promise<Problem | null> {
 }
 
 export async function siteUnstandby(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const all = await changeLocation(call, terminal, false);
+  for (const site of all?.sites ?? []) tell(terminal, 'info', `${site} is out of standby`);
+  if (all !== null) return all.exit;
   const changed = await change(call, terminal, false);
   if (changed === null) return exitCode.failure;
   const { site, before } = changed;
@@ -79,9 +114,7 @@ async function change(call: Call, terminal: Terminal, isOn: boolean): Promise<Ch
   const seen: Cib[] = [];
   const exit = await changeCib(call, terminal, (root) => {
     seen.push(readCib(root).cib);
-    // Pacemaker does not know the property, which is no reason for a warning here.
-    const edit = setProperties(root, new Map([[SITE_STANDBY, isOn ? 'true' : '']]), true);
-    return edit.ok ? ok({ ...edit.value, warnings: [] }) : edit;
+    return setSiteStandby(root, isOn);
   });
   const before = seen.at(-1);
   return exit === exitCode.success && before !== undefined ? { site: site.value, before } : null;

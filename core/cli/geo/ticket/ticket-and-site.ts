@@ -4,6 +4,8 @@ import { checkedName, MAX_NAME_BYTES } from '../../booth/name-field.ts';
 import { parseAddress } from '../../../base/address.ts';
 import { siteFlags, type Call } from '../../terminal/command.ts';
 import { resolveHostName } from '../../../client/here/host-names.ts';
+import { locationNamed } from '../../../ring/config/locations.ts';
+import { locatedMembers } from '../ring-queries/named-call.ts';
 
 export interface TicketAndSite {
   readonly ticket: string;
@@ -29,3 +31,10 @@ export function ticketAndSite({
 /** The site's address, as in booth.conf. A name that cannot be resolved is returned as it is. */
 export const addressOfSite = async (site: string): Promise<string> =>
   (parseAddress(site) ?? (await resolveHostName(site)))?.text ?? site;
+
+/** The target of a move, for the daemon. A location goes before a host of the same name in DNS. */
+export async function targetOf(call: Call, word: string): Promise<string> {
+  if (word === 'other') return word;
+  const members = parseAddress(word) === null ? await locatedMembers(call) : [];
+  return locationNamed(members, word) ?? addressOfSite(word);
+}

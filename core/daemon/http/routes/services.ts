@@ -2,6 +2,7 @@
 import { routes } from '../../../api/routes.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { recentKeeperReport } from '../../../ring/report/with-keeper.ts';
+import { standbyDocument } from '../client-checks.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
@@ -13,6 +14,15 @@ export function addServiceRoutes(app: RoutedApp, world: ApiWorld): void {
     handler: async ({ params: { ticket } }, reply) => {
       const up = await world.upHere(ticket);
       if (up !== null) return reply.code(up.isUpHere ? 200 : 503).send(up);
+      sendProblem(reply, 404, 'ticket-unknown', unknownTicket(ticket, []).message);
+      return reply;
+    },
+  });
+  app.route({
+    ...optionsOf(routes.standbyHere),
+    handler: async ({ params: { ticket } }, reply) => {
+      const found = standbyDocument(world.member, ticket, world.moment());
+      if (found !== null) return reply.code(found.isStandbyHere ? 200 : 503).send(found);
       sendProblem(reply, 404, 'ticket-unknown', unknownTicket(ticket, []).message);
       return reply;
     },

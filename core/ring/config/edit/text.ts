@@ -56,6 +56,9 @@ export function readLines(
   );
 }
 
+export const isMemberLine = ({ statement }: FileLine): boolean =>
+  statement?.key === 'site' || statement?.key === 'arbitrator';
+
 export const joinLines = (lines: readonly FileLine[]): Uint8Array =>
   Uint8Array.from(lines.map(({ raw }) => raw).join(''), (character) => character.charCodeAt(0));
 

@@ -19,6 +19,7 @@ import {
 import { PostgresFailure } from '../server/failure.ts';
 import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
 import { killAll } from '../../../io/kill/kill-all.ts';
+import { isAsynchronous } from '../decide/nearby.ts';
 import { STUCK_MS } from '../decide/progress.ts';
 import { shutDown } from '../server/shut-down.ts';
 import {
@@ -161,7 +162,7 @@ async function endServer(
   const lost = lostProcesses(resource);
   killAll(() => [...lost, ...lostProcesses(resource)]);
   // An asynchronous standby gets the last commits only from a clean shutdown, which is therefore worth the whole wait.
-  const stuckMs = resource.maxLagBytes === null ? STUCK_MS : Infinity;
+  const stuckMs = isAsynchronous(resource) ? Infinity : STUCK_MS;
   if (resource.isPresent) await shutDown(resource, isStalled ? 0 : patience(limitMs), stuckMs);
 }
 

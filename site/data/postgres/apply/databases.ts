@@ -21,7 +21,8 @@ export const databaseResource: DataResource = {
   title: 'PostgreSQL',
   noun: 'database',
   // The paths of a database belong to its host.
-  comparedFacts: ({ max_lag: lag = '', keep_wal: wal = '' }) => ({
+  comparedFacts: ({ max_lag: lag = '', keep_wal: wal = '', replication }) => ({
+    ...(replication === 'nearby' && { replication }),
     'max-lag': lag,
     'keep-wal': wal,
   }),

@@ -145,7 +145,12 @@ const databaseStep = (
       };
 
 type Setup =
-  | { readonly job: 'primary'; readonly maxLag?: string; readonly access?: AccessWish }
+  | {
+      readonly job: 'primary';
+      readonly maxLag?: string;
+      readonly isNearby?: boolean;
+      readonly access?: AccessWish;
+    }
   | { readonly job: 'standby'; readonly replacesData: boolean; readonly waldir?: string };
 
 function addSetup(
@@ -178,7 +183,7 @@ function planPrimary(server: Server, plan: RingPlan): void {
     wanted: {
       line,
       access,
-      parameters: { max_lag: lag = '' },
+      parameters: { max_lag: lag = '', replication },
     },
   } = server;
   if (found?.primaryFault)
@@ -188,7 +193,12 @@ function planPrimary(server: Server, plan: RingPlan): void {
   plan.interruptions.push({ ...located(site, host), what: 'restart PostgreSQL once' });
   addSetup(
     server,
-    { job: 'primary', ...(lag === '' ? {} : { maxLag: lag }), ...(access && { access }) },
+    {
+      job: 'primary',
+      ...(lag === '' ? {} : { maxLag: lag }),
+      ...(replication === 'nearby' && { isNearby: true }),
+      ...(access && { access }),
+    },
     'its server becomes the primary',
     plan,
   );

@@ -1,4 +1,5 @@
 /** The key `postgres` of a ticket in the ring file. */
+import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { Check } from 'typebox/schema';
 import type { RingFileKind } from '../../../../core/apply/data-kind.ts';
@@ -30,7 +31,7 @@ const serverFields = {
     'the node of a Pacemaker site that runs the server; default: the only one that has PostgreSQL',
   ),
   'max-lag': text(
-    'makes replication asynchronous; a standby that lags by more, such as 64MB, does not take over',
+    'a standby that lags by more, such as 64MB, does not take over; without `replication: nearby`, commits then wait for no standby',
   ),
   'keep-wal': text('how much WAL is kept for a standby, such as 20GB'),
 };
@@ -38,6 +39,12 @@ const serverFields = {
 const FileDatabase = closed(
   {
     ...serverFields,
+    replication: Type.Optional(
+      Type.Enum(['everywhere', 'nearby'], {
+        description:
+          'the standbys that a commit waits for: all, or with max-lag those in the location of the primary',
+      }),
+    ),
     settings: mapOf(Value, 'settings of the servers at all sites; DEFAULT removes one'),
     'tls-ca': text(
       "the file with the authority of the servers' certificates, at each site; none removes it",
@@ -95,10 +102,34 @@ function readDatabase(
     pgdata,
     waldir,
     node,
-    parameters: { max_lag: lag, ...withoutEmpty({ keep_wal: wal }) },
+    parameters: {
+      max_lag: lag,
+      replication: readReplication(written, lag, path, scene),
+      ...withoutEmpty({ keep_wal: wal }),
+    },
     settings: valuesIn(written.settings ?? {}, (name) => [...path, 'settings', name], scene),
     line: scene.lineOf(path),
   };
+}
+
+/** The value of the agent's parameter, which is absent for the default. */
+function readReplication(
+  { replication }: Static<typeof FileDatabase>,
+  lag: string,
+  path: Path,
+  { refuse }: SiteScene,
+): string {
+  if (replication === 'nearby' && lag === '')
+    refuse(
+      [...path, 'replication'],
+      'nearby needs max-lag, such as 64MB, which limits what the loss of a location may cost',
+    );
+  if (replication === 'everywhere' && lag !== '')
+    refuse(
+      [...path, 'replication'],
+      'with everywhere, commits wait for all standbys, so remove max-lag',
+    );
+  return replication === 'nearby' ? replication : '';
 }
 
 function readAccess(
@@ -134,6 +165,9 @@ function exportDatabase(ticket: string, scene: Exporting): Fields {
       .flatMap(({ hosts }) => hosts.flatMap(serversOf))
       .find((one) => one.ticket === ticket && one.isKnown) ?? {};
   return withoutBlanks({
+    replication: sites
+      .map((site) => databaseAt(site, ticket)?.parameters['replication'])
+      .find((one) => one === 'nearby'),
     ...withOverrides(servers),
     ...Object.fromEntries(accessKeys.map(([key, name]) => [key, access?.[name]])),
     settings: hideSecrets(

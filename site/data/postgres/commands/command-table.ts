@@ -12,6 +12,10 @@ export const postgresOptions = {
   '--restored': { value: null, help: 'continue from restored data, and discard all later commits' },
   '--undo': { value: null, help: 'stop accepting these differences' },
   '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },
+  '--replication': {
+    value: 'KIND',
+    help: 'everywhere (default), or nearby: commits wait only for the standbys in the same location; nearby needs --max-lag',
+  },
   '--admin-user': {
     value: 'USER',
     help: 'one of the admin_users of PgBouncer; default: pgbouncer',
@@ -58,6 +62,7 @@ export const postgresCommands: readonly Command[] = [
       ...flags,
       '--pgdata',
       '--async',
+      '--replication',
       '--max-lag',
       '--restored',
       '--force',

@@ -11,15 +11,21 @@ import { accessWishIn } from './access-options.ts';
 
 export const postgresPrimary = postgresCommand(async (command) => {
   const { flags } = command.call;
-  if (flags.has('--async') !== flags.has('--max-lag'))
+  const replication = flags.get('--replication');
+  if (replication !== undefined && !['everywhere', 'nearby'].includes(replication))
+    throw new PostgresFailure(`--replication must be everywhere or nearby, found "${replication}"`);
+  if (replication !== undefined && flags.has('--async'))
+    throw new PostgresFailure('with --async, commits wait for no standby, so omit --replication');
+  if ((flags.has('--async') || replication === 'nearby') !== flags.has('--max-lag'))
     throw new PostgresFailure(
-      '--async and --max-lag go together, for example: --async --max-lag 64MB',
+      '--max-lag goes together with --async or with --replication nearby, for example: --async --max-lag 64MB',
     );
   await runAndReport(command, (context) =>
     setUpPrimary(context, {
       ticket: command.ticket,
       pgdata: flags.get('--pgdata'),
       maxLag: flags.get('--max-lag'),
+      isNearby: replication === undefined ? undefined : replication === 'nearby',
       isRestored: flags.has('--restored'),
       isForced: flags.has('--force'),
       access: accessWishIn(flags),

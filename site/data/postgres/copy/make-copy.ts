@@ -56,6 +56,10 @@ export async function stageCopy(plan: CopyPlan, transfer: Transfer): Promise<voi
     return linkTablespaces(server, stageIn(server.pgdata), tablespaces);
   }
   await removeStages(server, folders);
+  if (plan.neighbour !== undefined && transfer.signal?.aborted !== true) {
+    transfer.onOutput?.(`the copy from ${plan.neighbour} has failed, so the primary is copied\n`);
+    return stageCopy({ ...plan, neighbour: undefined }, transfer);
+  }
   // The plan cannot know how much WAL the primary writes during the copy.
   if (doubt !== null || deletesFirst || !stderr.includes('No space left on device'))
     throw new PostgresFailure(`pg_basebackup failed: ${lastLines(stderr)}`);
@@ -64,7 +68,7 @@ export async function stageCopy(plan: CopyPlan, transfer: Transfer): Promise<voi
 }
 
 function runBaseBackup(
-  { server, host, waldir, tablespaces }: CopyPlan,
+  { server, host, neighbour = host, waldir, tablespaces }: CopyPlan,
   transfer: Transfer,
 ): Promise<Ended> {
   const mapped = tablespaces.flatMap(({ source, folder }) => [
@@ -75,7 +79,7 @@ function runBaseBackup(
     '-D',
     stageIn(server.pgdata),
     '-d',
-    connectionTo(server, host, server.port),
+    connectionTo(server, neighbour, server.port),
     '--checkpoint=fast',
     '-w',
     ...mapped,

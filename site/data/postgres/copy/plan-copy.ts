@@ -22,6 +22,8 @@ export interface CopyWish {
   readonly server: Server & SiteLogin;
   /** That of the primary. */
   readonly host: string;
+  /** That of a standby nearby, which is tried first. */
+  readonly neighbour?: string | undefined;
   /** null: within the data directory. */
   readonly waldir: string | null;
   /** The site has had its own configuration, keys and places for tablespaces. */
@@ -91,7 +93,12 @@ export async function planCopy(wish: CopyWish): Promise<CopyPlan> {
     source,
     folder: own.get(oid) ?? source,
   }));
-  const layout = { ...wish, version: Number(version), tablespaces };
+  const layout = {
+    ...wish,
+    neighbour: await usableNeighbour(wish, rows),
+    version: Number(version),
+    tablespaces,
+  };
   const folderOf = (place: string): string =>
     tablespaces.find(({ oid }) => place === `pg_tblspc/${oid}`)?.folder ?? server.pgdata;
   const sums = new Map([[server.pgdata, 0]]);
@@ -104,6 +111,18 @@ export async function planCopy(wish: CopyWish): Promise<CopyPlan> {
   if (plan.suffix === null) checkDeletion(plan);
   if (plan.deletesFirst) await checkPrimary(plan);
   return plan;
+}
+
+/** pg_basebackup would write a tablespace that has another path there to that same path here. */
+async function usableNeighbour(
+  { server, neighbour }: CopyWish,
+  tablespaces: readonly (readonly string[])[],
+): Promise<string | undefined> {
+  if (neighbour === undefined) return undefined;
+  const theirs = await using(connectToSite(server, neighbour), ({ rows }) =>
+    rows(TABLESPACES),
+  ).catch(() => null);
+  return JSON.stringify(theirs) === JSON.stringify(tablespaces) ? neighbour : undefined;
 }
 
 async function fitted(layout: Layout, copy: readonly Need[]): Promise<CopyPlan> {

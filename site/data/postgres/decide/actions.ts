@@ -38,7 +38,7 @@ export type KeeperAction =
   | { readonly kind: 'follow'; readonly following: Following | null }
   | { readonly kind: 'rewind'; readonly upstream: Upstream; readonly from: number }
   /** Replaces the data, which is known to be dispensable, and leaves the server stopped. */
-  | { readonly kind: 'copy'; readonly upstream: Upstream }
+  | { readonly kind: 'copy'; readonly upstream: Upstream; readonly neighbour?: string | undefined }
   /** The archive has the history files up to `archivedTimeline`, and the WAL before `archivedLsn`. */
   | {
       readonly kind: 'promote';

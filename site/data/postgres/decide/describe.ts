@@ -4,7 +4,7 @@ import { withDetails } from '../documents/details.ts';
 import type { KeeperNote } from '../documents/notes.ts';
 import type { DatabaseFacts, KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { ArchiveFacts } from './facts.ts';
-import { mustAskOthers } from './judge-data.ts';
+import { mustAskOthers } from './answers.ts';
 import { isAboutToStop } from './orders.ts';
 import { replicasOf } from './replication.ts';
 import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
@@ -48,9 +48,10 @@ export function noteOf(round: KeeperRound): KeeperNote {
 
 function replicationIn(
   round: KeeperRound,
-): Pick<KeeperNote, 'isStreaming' | 'isLeaving' | 'awaits'> {
+): Pick<KeeperNote, 'isStreaming' | 'isLeaving' | 'awaits' | 'isNearby' | 'isUnproven'> {
   const { server, ring, memory, data } = round;
   return {
+    ...(round.setup.isNearby === true && { isNearby: true, isUnproven: memory.isUnproven }),
     isStreaming: server?.isStreaming === true,
     isLeaving: 'fault' in data || memory.followProblem !== null || isAboutToStop(round),
     awaits: (ring?.others ?? [])

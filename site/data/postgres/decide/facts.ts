@@ -50,6 +50,8 @@ export interface KeeperSetup {
   readonly ticket: string;
   /** null: replication is synchronous. */
   readonly maxLagBytes: number | null;
+  /** That lag is allowed only to standbys in other locations. */
+  readonly isNearby?: boolean;
   readonly keepWalBytes: number;
 }
 

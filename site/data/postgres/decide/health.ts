@@ -4,6 +4,8 @@ import { namesIn } from '../../../../core/ring/report/named-state.ts';
 import { actionTable } from './actions.ts';
 import type { Data, RunningServer, SessionFacts } from './facts.ts';
 import { findRepair, newCopyCommand } from './repair.ts';
+import { isAsynchronous } from './nearby.ts';
+import { awaitedSites } from './replication.ts';
 import { commonLsn } from './primary.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 import { isResting } from './standby.ts';
@@ -43,9 +45,9 @@ export function outageOfPrimary(
 }
 
 const confirmedLsnOf = (round: KeeperRound, { session }: RunningServer, data: Data): number =>
-  round.ring === null || round.setup.maxLagBytes !== null || session === null
+  round.ring === null || session === null
     ? data.wal.end
-    : commonLsn(round, round.ring, data);
+    : commonLsn(round, awaitedSites(round, round.ring), data);
 
 const isStandbyMissing = (session: SessionFacts | null): boolean =>
   session?.names
@@ -112,7 +114,7 @@ export function findTroubles(round: KeeperRound): void {
       code: 'keeper-locked-out',
       message: `the server accepts no new connection: ${login.why}`,
     });
-  if (server?.session?.isCommitSafe === false && setup.maxLagBytes === null)
+  if (server?.session?.isCommitSafe === false && !isAsynchronous(setup))
     warnings.push({
       code: 'database-misconfigured',
       message:
@@ -149,7 +151,7 @@ function findFailingActions({ memory, warnings }: KeeperRound): void {
 }
 
 export function findTroublesOfPrimary({ inspection, ring, warnings, setup }: KeeperRound): void {
-  const unsynced = setup.maxLagBytes === null ? (inspection?.unsynced ?? []) : [];
+  const unsynced = isAsynchronous(setup) ? [] : (inspection?.unsynced ?? []);
   if (unsynced.length > 0)
     warnings.push({
       code: 'commits-unsynced',

@@ -1,5 +1,6 @@
 /** Decides whether the data of this site may become the primary. */
 import type { Wal } from '../documents/notes.ts';
+import { mayLackCommits, unansweredSites } from './answers.ts';
 import { meetsFloor } from './data-floor.ts';
 import type { DataFault } from './facts.ts';
 import { newCopyCommand, repairFinding } from './repair.ts';
@@ -25,9 +26,10 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
       code: 'data-outdated',
       message: `the data here lacks acknowledged commits; it ends at ${lsnText(wal.end)} on timeline ${String(latestTimeline(wal).timeline)}, without ${lsnText(floor.lsn)} on timeline ${String(floor.timeline)}${choice}`,
     };
-  const later = sitesWithLaterWal(ring, wal).find(
-    (site) => memory.isUnproven || isOwedAll(round, site),
-  );
+  // The remaining answers may still prove that the later WAL has no acknowledged commit.
+  const needsAll =
+    memory.isUnproven || (mayLackCommits(round) && unansweredSites(round).length === 0);
+  const later = sitesWithLaterWal(ring, wal).find((site) => needsAll || isOwedAll(round, site));
   return later === undefined
     ? null
     : {
@@ -82,9 +84,6 @@ function faultFinding(round: KeeperRound, { fault, detail }: DataFault): KeeperF
         message: `${detail}; to continue from it, and discard all later commits, run there: geo postgres primary ${ticket} --restored`,
       };
 }
-
-export const mustAskOthers = ({ memory, setup }: KeeperRound): boolean =>
-  memory.isUnproven || setup.maxLagBytes !== null;
 
 /** A planned move loses nothing even with asynchronous replication, although the connection may break during the shutdown. */
 const isOwedAll = ({ setup, intent }: KeeperRound, { note }: Site): boolean =>

@@ -18,6 +18,14 @@ export interface StandbyMemory {
   readonly joinLsn: number | null;
   /** The highest position that it has confirmed. */
   readonly lsn: number | null;
+  /** The remaining fields are for `nearby.ts`. This is the last timeline that it was seen to follow; 0: none. */
+  readonly timeline: number;
+  /** Commits do not wait for it, although it may be current. */
+  readonly isExempt: boolean;
+  /** Since when the setting names it, and the position from which all commits have waited for it. */
+  readonly awaited: { readonly sinceMs: number; readonly fromLsn?: number } | null;
+  /** A quorum has confirmed to this keeper that the site is current. */
+  readonly isConfirmed: boolean;
 }
 
 export const unmarked: StandbyMemory = {
@@ -28,12 +36,18 @@ export const unmarked: StandbyMemory = {
   enforcedSinceMs: null,
   joinLsn: null,
   lsn: null,
+  timeline: 0,
+  isExempt: false,
+  awaited: null,
+  isConfirmed: false,
 };
 
 /** An attempt to become the primary. */
 export interface Promotion {
   readonly question: string;
   readonly sinceMs: number;
+  /** No other site has reserved a timeline since this one was the primary. */
+  readonly wasLastPrimary: boolean;
   /** When the server was last seen in its crash recovery. */
   readonly recoveredMs?: number;
   /** The last timeline in the archive, and the one that this site takes. */
@@ -94,6 +108,8 @@ export interface KeeperMemory {
   /** The token under which `promotion` and `standbys` are valid. */
   token: number | null;
   promotion: Promotion | null;
+  /** The last promotion went ahead without these sites, which may have had later commits. */
+  loss: { readonly sites: readonly string[]; readonly message: string } | null;
   standbys: Readonly<Record<string, StandbyMemory>>;
   /** What the primary has last decided to wait for. */
   waiting: Waiting | null;
@@ -150,6 +166,7 @@ export const newKeeperMemory: Readonly<KeeperMemory> = {
   isUnproven: true,
   token: null,
   promotion: null,
+  loss: null,
   standbys: {},
   waiting: null,
   confirmedLsn: 0,

@@ -61,7 +61,8 @@ function noteFailure({ memory }: KeeperRound, { kind }: KeeperAction, why: strin
 }
 
 function noteChange(round: KeeperRound, wanted: WantedCopy, isStored: boolean): void {
-  if (wanted.kind === 'current') noteStandby(round, wanted.site, { isJoining: false });
+  if (wanted.kind === 'current')
+    noteStandby(round, wanted.site, { isJoining: false, isConfirmed: isStored });
   if (!isStored) return;
   if (wanted.kind === 'behind') {
     const { lsn, isMarkUnused } = standbyAt(round, wanted.site);

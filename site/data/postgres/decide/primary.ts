@@ -2,8 +2,9 @@
 import { archivedLsnOf, watchArchive } from './archive.ts';
 import { floorText, floorToContinue } from './data-floor.ts';
 import type { Data } from './facts.ts';
+import { hasAllCommits } from './nearby.ts';
 import { countedSites, sendersOf, waitingOf, watchStandbys } from './replication.ts';
-import type { RingRecord } from './ring-record.ts';
+import type { RingRecord, Site } from './ring-record.ts';
 import {
   begin,
   changeRecord,
@@ -45,11 +46,11 @@ export function keepPrimary(round: KeeperRound, data: Data, mayDecide: boolean):
 
 function markSite(round: KeeperRound, ring: RingRecord, site: string): void {
   const isMarkUnused =
-    round.setup.maxLagBytes === null &&
+    hasAllCommits(round, site) &&
     !standbyAt(round, site).isTainted &&
     ring.others.some(({ address, isBehind }) => address === site && !isBehind);
   if (changeRecord(round, ring, { kind: 'behind', site }))
-    noteStandby(round, site, { isMarkUnused });
+    noteStandby(round, site, { isMarkUnused, isConfirmed: false });
 }
 
 /** The file counts as well as the running value, because any reload applies it. */
@@ -76,18 +77,15 @@ function applyWaiting(round: KeeperRound, { written }: Data, isNew: boolean): vo
     });
 }
 
-/** What this site and all sites that may take over have on disk; 0: unknown. */
-export const commonLsn = (round: KeeperRound, ring: RingRecord, { wal }: Data): number =>
-  Math.min(
-    wal.end,
-    ...countedSites(round, ring).map(({ address }) => standbyAt(round, address).lsn ?? 0),
-  );
+/** What this site and all of those have on disk; 0: unknown. */
+export const commonLsn = (round: KeeperRound, sites: readonly Site[], { wal }: Data): number =>
+  Math.min(wal.end, ...sites.map(({ address }) => standbyAt(round, address).lsn ?? 0));
 
 function raiseFloor(round: KeeperRound, ring: RingRecord, data: Data): void {
   const { memory, server, nowMs } = round;
   if (!ring.takesFloor || nowMs < memory.raiseAtMs) return;
   const before = floorToContinue(data.wal, ring.floor, ring.isWaived);
-  const common = commonLsn(round, ring, data);
+  const common = commonLsn(round, countedSites(round, ring), data);
   const recordLsn = server?.session?.recordLsn ?? 0;
   const lsn =
     common % PAGE_BYTES === 0

@@ -1,6 +1,6 @@
 /** Bounds a start, a promotion and the release of commits by their progress. One that advances may take hours. */
 import { isReleasePending } from './health.ts';
-import { unansweredSites } from './promotion.ts';
+import { unansweredSites } from './answers.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 
 /** This leaves the cluster time to notice the failure within a minute. */

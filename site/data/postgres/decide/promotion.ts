@@ -6,17 +6,18 @@
  * 3. A quorum confirms the marks that exist. New ones follow only when the server is open, because a promotion may fail.
  * 4. The standby is promoted. A primary that was stopped cleanly starts directly, because every recovery empties the unlogged tables.
  */
+import { isWaitingForAnswers, notePossibleLoss } from './answers.ts';
 import { floorText, floorToContinue, meetsFloor } from './data-floor.ts';
 import type { Data } from './facts.ts';
 import type { Promotion } from './memory.ts';
 import { notePromotion } from './outcomes.ts';
 import { isLosslessPromotion } from './repair.ts';
 import { waitingOf } from './replication.ts';
-import type { RingRecord, Site } from './ring-record.ts';
+import type { RingRecord } from './ring-record.ts';
 import {
   begin,
   changeRecord,
-  lastedMs,
+  noteStandby,
   replayLagOf,
   standbyAt,
   startStandby,
@@ -24,11 +25,6 @@ import {
 } from './round.ts';
 import { latestTimeline } from './wal.ts';
 
-/**
- * A site whose keeper is expected to answer is waited for without a limit. Any other site that is alive may still get a keeper, and a
- * silent one gets time for one more packet.
- */
-const ANSWER_MS = { alive: 10_000, silent: 1000 } as const;
 /** Without a quorum, the next numbers are left to the other sites, which may promote their copies without knowing of this one. */
 const PROVISIONAL_STEP = 32;
 
@@ -37,6 +33,8 @@ export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data):
   const promotion = (memory.promotion ??= {
     question: `${setup.run} ${String(nowMs)}`,
     sinceMs: nowMs,
+    wasLastPrimary:
+      data.ownTimeline >= Math.max(ring.generation, latestTimeline(data.wal).timeline),
   });
   round.isEager = true;
   hurryReplay(round);
@@ -52,17 +50,19 @@ export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data):
     !areMarksReady(round, ring)
   )
     return;
+  for (const { address } of ring.others)
+    noteStandby(round, address, { isExempt: false, awaited: null });
   const waiting = waitingOf(round, ring, timeline);
-  if (isDirect) begin(round, { kind: 'start', waiting, slot: ring.self.slot });
-  else
-    begin(round, {
-      kind: 'promote',
-      timeline,
-      waiting,
-      archivedTimeline: promotion.archivedTimeline ?? 0,
-      archivedLsn: ring.floor?.archivedLsn ?? 0,
-      isLossless: isLosslessPromotion(round, ring),
-    });
+  if (isDirect) return void begin(round, { kind: 'start', waiting, slot: ring.self.slot });
+  notePossibleLoss(round, data);
+  begin(round, {
+    kind: 'promote',
+    timeline,
+    waiting,
+    archivedTimeline: promotion.archivedTimeline ?? 0,
+    archivedLsn: ring.floor?.archivedLsn ?? 0,
+    isLossless: isLosslessPromotion(round, ring),
+  });
 }
 
 /** No other copy may have WAL beyond this stop on the same timeline, because nothing could tell the two apart. */
@@ -97,35 +97,6 @@ function hasReplayedAll(round: KeeperRound): boolean {
   if (server?.isInCrashRecovery === true) notePromotion(round, { recoveredMs: nowMs });
   const { sinceMs = 0, recoveredMs = sinceMs } = memory.promotion ?? {};
   return server?.login?.kind === 'refused' || nowMs - recoveredMs >= OPEN_MS;
-}
-
-export function unansweredSites({ ring, memory, setup, nowMs }: KeeperRound): readonly Site[] {
-  const { promotion, isUnproven } = memory;
-  if (ring === null || promotion === null) return [];
-  const limitMs = ({ isAlive, isNoteExpected }: Site): number =>
-    isAlive && isNoteExpected && isUnproven && ring.floor !== null
-      ? Infinity
-      : ANSWER_MS[isAlive ? 'alive' : 'silent'];
-  return ring.others.filter(
-    (site) =>
-      (isUnproven || (setup.maxLagBytes !== null && site.isAlive)) &&
-      !site.isBehind &&
-      !site.isTooOld &&
-      site.note?.answers !== promotion.question &&
-      nowMs - promotion.sinceMs < limitMs(site),
-  );
-}
-
-function isWaitingForAnswers(round: KeeperRound): boolean {
-  const addresses = unansweredSites(round).map(({ address }) => address);
-  if (addresses.length === 0) return false;
-  if (lastedMs(round, 'unanswered') < ANSWER_MS.alive) return true;
-  round.isEager = false;
-  round.obstacles.push({
-    code: 'database-stalled',
-    message: `the promotion waits for the keeper at ${addresses.join(', ')}, which may have later commits; see its log, or to continue without it, run at the holder: geo postgres primary ${round.setup.ticket} --restored`,
-  });
-  return true;
 }
 
 /** null: not yet. */

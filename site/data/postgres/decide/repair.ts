@@ -1,6 +1,8 @@
 /** Decides whether the data of a standby may be replaced by a new copy, retries rewinds and copies, and says how they stand. */
 import type { Wal } from '../documents/notes.ts';
 import type { Outcome, Upstream } from './actions.ts';
+import { sitesInDoubt } from './answers.ts';
+import { isAsynchronous } from './nearby.ts';
 import { meetsFloor } from './data-floor.ts';
 import type { Data, DataFault, KeeperFacts } from './facts.ts';
 import type { KeeperMemory, Repair } from './memory.ts';
@@ -92,8 +94,22 @@ function isLosslessFork(
 }
 
 /** The site that is promoted has every commit that any primary has acknowledged. */
-export const isLosslessPromotion = ({ setup }: KeeperFacts, ring: RingRecord): boolean =>
-  setup.maxLagBytes === null && ring.floor !== null && !ring.isWaived && !ring.isProvisional;
+export const isLosslessPromotion = (round: KeeperRound, ring: RingRecord): boolean =>
+  !isAsynchronous(round.setup) &&
+  sitesInDoubt(round).length === 0 &&
+  ring.floor !== null &&
+  !ring.isWaived &&
+  !ring.isProvisional;
+
+/** The host of a standby from which a copy would not cross the link between two locations. */
+export function neighbourToCopy({ holder, others }: RingRecord): string | undefined {
+  if (holder?.isNeighbour === true) return undefined;
+  const site = others.find(
+    ({ isNeighbour, isBehind, note }) =>
+      isNeighbour === true && !isBehind && note?.isStreaming === true && !note.isLeaving,
+  );
+  return site?.note?.host ?? site?.address;
+}
 
 /** An archive that is down for a moment looks like one that lacks the WAL. */
 const CONFIRMATIONS = 2;
@@ -108,7 +124,10 @@ export function copyIfNeeded(round: KeeperRound, ring: RingRecord, upstream: Ups
   memory.repair = { ...repair, doubt };
   const isConfirmed = isUnusable || (repair.need?.count ?? 0) >= CONFIRMATIONS;
   return (
-    doubt === null && isConfirmed && ring.self.isBehind && begin(round, { kind: 'copy', upstream })
+    doubt === null &&
+    isConfirmed &&
+    ring.self.isBehind &&
+    begin(round, { kind: 'copy', upstream, neighbour: neighbourToCopy(ring) })
   );
 }
 

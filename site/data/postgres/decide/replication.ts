@@ -1,22 +1,35 @@
 /**
  * Decides what the primary does about each standby, so that a site which the ring considers current has every acknowledged commit.
  * Commits stop waiting for a site only after a quorum has marked it as behind. The mark is cleared only after they wait for it again,
- * and it has all earlier ones.
+ * and it has all earlier ones. `nearby.ts` has the exception for distant sites.
  */
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import type { Data, KeeperFacts, WalSender } from './facts.ts';
 import { type Waiting } from './actions.ts';
 import { isAwaitedIn, standbyName, waitingForAll } from './names.ts';
+import {
+  allowedLagOf,
+  currentSites,
+  exemptDistantSites,
+  hasAllCommits,
+  markableSites,
+  noteFollower,
+} from './nearby.ts';
 import type { RingRecord, Site } from './ring-record.ts';
-import { lastedMs, NEAR_BYTES, noteStandby, standbyAt, type KeeperRound } from './round.ts';
+import {
+  ENFORCED_MS,
+  lastedMs,
+  NEAR_BYTES,
+  noteStandby,
+  standbyAt,
+  type KeeperRound,
+} from './round.ts';
 import { areWritesFailing } from './volumes.ts';
 import { latestTimeline } from './wal.ts';
 
 /** Commits at a new primary wait this long for the standby of a site that is alive. Then a failed move can still return. */
 const CONNECT_MS = 3000;
-/** A signal reaches the processes of the server one after the other, so one observation does not prove that all have it. */
-const ENFORCED_MS = 100;
 /** After this time without a session, the notes of the other keepers have to show who is connected. */
 const BLIND_MS = 3000;
 /** The sender of a broken connection ends sooner. */
@@ -27,6 +40,9 @@ export const countedSites = (round: KeeperRound, { others }: RingRecord): readon
     const { isMarked, isJoining } = standbyAt(round, address);
     return !isMarked || isJoining;
   });
+
+export const awaitedSites = (round: KeeperRound, ring: RingRecord): readonly Site[] =>
+  countedSites(round, ring).filter((site) => allowedLagOf(round, site) === null);
 
 export const sendersOf = (
   { server }: KeeperFacts,
@@ -57,10 +73,7 @@ export function waitingOf(round: KeeperRound, ring: RingRecord, timeline: number
             ),
         );
   return {
-    names:
-      round.setup.maxLagBytes === null
-        ? waitingForAll(sites.map((site) => standbyName(site, timeline)))
-        : '',
+    names: waitingForAll(awaitedSites(round, ring).map((site) => standbyName(site, timeline))),
     slots: withSlot
       .map(({ slot }) => slot)
       .toSorted()
@@ -74,6 +87,32 @@ export function watchStandbys(
   ring: RingRecord,
   data: Data,
 ): readonly WantedCopy[] {
+  const changes = neededChanges(round, ring, data);
+  if (round.setup.isNearby !== true) return changes;
+  for (const site of ring.others) {
+    const { timeline } = latestTimeline(data.wal);
+    noteFollower(round, site, data, {
+      sender: sendersOf(round, site, timeline).find(({ isStreaming }) => isStreaming),
+      isAwaited:
+        !isPassedOver(round, site, data) &&
+        isAwaitedIn(data.written.names, standbyName(site, timeline)),
+    });
+  }
+  const lost = ring.others.filter(({ address }) =>
+    changes.some((one) => one.kind === 'behind' && one.site === address),
+  );
+  const unconfirmed = exemptDistantSites(round, ring, data, lost);
+  return [
+    ...markableSites(round, ring, lost).map(({ address }): WantedCopy => ({
+      kind: 'behind',
+      site: address,
+    })),
+    ...changes.filter(({ kind }) => kind === 'current'),
+    ...(unconfirmed ? [{ kind: 'current', site: unconfirmed.address } as const] : []),
+  ];
+}
+
+function neededChanges(round: KeeperRound, ring: RingRecord, data: Data): readonly WantedCopy[] {
   return ring.others.flatMap((site): WantedCopy[] => {
     const { address } = site;
     if (hasImpostor(round, site, data))
@@ -82,7 +121,7 @@ export function watchStandbys(
         message: `another role than geobooth replicates under the name of ${address}; find it in pg_stat_replication, and stop it or change its application_name`,
       });
     if (!standbyAt(round, address).isMarked)
-      return needsMark(round, site, data) ? [{ kind: 'behind', site: address }] : [];
+      return needsMark(round, ring, site, data) ? [{ kind: 'behind', site: address }] : [];
     if (isMarkInVain(round, site, data)) return [{ kind: 'current', site: address }];
     return !ring.isProvisional && hasJoined(round, site, data) && isFloorOnTimeline(ring, data)
       ? [{ kind: 'current', site: address }]
@@ -112,7 +151,7 @@ const canReleaseCommits = ({ inspection, diskSilentMs, memory }: KeeperRound): b
 
 /** undefined: the site has no standby that the primary can rely on. */
 function reliableSender(round: KeeperRound, site: Site, data: Data): WalSender | undefined {
-  const [{ maxLagBytes }, { wal }] = [round.setup, data];
+  const [maxLagBytes, { wal }] = [allowedLagOf(round, site), data];
   if (hasImpostor(round, site, data)) return undefined;
   const [sender, second] = sendersOf(round, site, latestTimeline(wal).timeline);
   if (second !== undefined && lastedMs(round, 'doubled') >= DOUBLED_MS)
@@ -134,25 +173,30 @@ function reliableSender(round: KeeperRound, site: Site, data: Data): WalSender |
   return isUsable ? sender : undefined;
 }
 
-function needsMark(round: KeeperRound, site: Site, data: Data): boolean {
+function needsMark(round: KeeperRound, ring: RingRecord, site: Site, data: Data): boolean {
   const { address } = site;
   const sender = reliableSender(round, site, data);
+  // With `nearby`, it is enough that commits have waited for one of the current sites.
+  const isMissed =
+    round.setup.isNearby === true
+      ? currentSites(round, ring).every((one) => isPassedOver(round, one, data))
+      : mayHaveMissedCommits(round, site, data);
   // A standby that confirms less than before has returned from a snapshot.
-  if (
-    mayHaveMissedCommits(round, site, data) ||
-    (sender?.flushLsn ?? Infinity) < (standbyAt(round, address).lsn ?? 0)
-  )
+  if (isMissed || (sender?.flushLsn ?? Infinity) < (standbyAt(round, address).lsn ?? 0))
     noteStandby(round, address, { isTainted: true });
   else if (sender !== undefined) noteStandby(round, address, { lsn: sender.flushLsn });
   if (site.isBehind || standbyAt(round, address).isTainted) return true;
   return sender === undefined && !isWorthWaitingFor(round, site);
 }
 
-function mayHaveMissedCommits(round: KeeperRound, site: Site, data: Data): boolean {
-  const [{ server, setup, memory }, { wal, written }] = [round, data];
+const mayHaveMissedCommits = (round: KeeperRound, site: Site, data: Data): boolean =>
+  allowedLagOf(round, site) === null && isPassedOver(round, site, data);
+
+/** Commits may succeed without the site. */
+function isPassedOver(round: KeeperRound, site: Site, data: Data): boolean {
+  const [{ server, memory }, { wal, written }] = [round, data];
   const session = server?.session ?? null;
-  if (setup.maxLagBytes !== null || (session === null && memory.running.main !== undefined))
-    return false;
+  if (session === null && memory.running.main !== undefined) return false;
   return (
     session?.isCommitSafe === false ||
     hasImpostor(round, site, data) ||
@@ -161,12 +205,12 @@ function mayHaveMissedCommits(round: KeeperRound, site: Site, data: Data): boole
 }
 
 function isWorthWaitingFor(round: KeeperRound, site: Site): boolean {
-  const [{ server, setup }, { isAlive, isRemoved, note }] = [round, site];
-  if (setup.maxLagBytes === null && !canReleaseCommits(round)) return true;
+  const [{ server }, { address, isAlive, isRemoved, note }] = [round, site];
+  if (allowedLagOf(round, site) === null && !canReleaseCommits(round)) return true;
   if (isRemoved || note?.isLeaving === true) return false;
   if (isBetterOff(round, site)) return true;
   if (server?.session === null)
-    return !isLockedOut(round) || (setup.maxLagBytes === null && note?.isStreaming === true);
+    return !isLockedOut(round) || (hasAllCommits(round, address) && note?.isStreaming === true);
   return isAlive && lastedMs(round, 'primary') < CONNECT_MS;
 }
 
@@ -183,10 +227,7 @@ const nearBytes = (maxLagBytes: number | null): number =>
   maxLagBytes === null ? NEAR_BYTES : maxLagBytes / 2;
 
 function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
-  const {
-    nowMs,
-    setup: { maxLagBytes },
-  } = round;
+  const [{ nowMs }, maxLagBytes] = [round, allowedLagOf(round, site)];
   const { address } = site;
   const sender = reliableSender(round, site, data);
   const before = standbyAt(round, address);
@@ -194,7 +235,7 @@ function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
     sender !== undefined &&
     (before.isJoining || data.wal.end - sender.flushLsn <= nearBytes(maxLagBytes));
   const enforcedSinceMs =
-    isJoining && before.isJoining && isEnforced(round, sender, data)
+    isJoining && before.isJoining && (maxLagBytes !== null || isEnforced(round, sender, data))
       ? (before.enforcedSinceMs ?? nowMs)
       : null;
   const isProven = nowMs - (enforcedSinceMs ?? nowMs) >= ENFORCED_MS;
@@ -216,16 +257,9 @@ function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
 const hasReplayed = (sender: WalSender | undefined, lsn: number | null): boolean =>
   sender !== undefined && lsn !== null && Math.min(sender.flushLsn, sender.replayLsn) >= lsn;
 
-function isEnforced(
-  { server, setup }: KeeperRound,
-  { isAwaited }: WalSender,
-  { written }: Data,
-): boolean {
+function isEnforced({ server }: KeeperRound, { isAwaited }: WalSender, { written }: Data): boolean {
   const session = server?.session;
-  return (
-    setup.maxLagBytes !== null ||
-    (isAwaited && session?.isEnforced === true && session.names === written.names)
-  );
+  return isAwaited && session?.isEnforced === true && session.names === written.names;
 }
 
 /** For status. */
@@ -242,7 +276,7 @@ export function replicasOf(
         ? 'absent'
         : site.isBehind || !sender.isStreaming
           ? 'catching-up'
-          : sender.isAwaited
+          : sender.isAwaited && hasAllCommits(round, site.address)
             ? 'sync'
             : 'async';
     return {

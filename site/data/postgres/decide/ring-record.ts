@@ -1,6 +1,7 @@
 /** What a keeper knows of the ring and of the other keepers. */
 import type { KeeperNote } from '../documents/notes.ts';
 import { serialOfSealed } from '../documents/secrets.ts';
+import { areNeighbours } from '../../../../core/ring/config/locations.ts';
 import type { KeeperView } from '../../../../core/ring/member/keeper-requests.ts';
 import { type ComingMove } from '../../../../core/ring/member/keeper-requests.ts';
 import { floorOf, type DataFloor } from './data-floor.ts';
@@ -11,6 +12,8 @@ export interface Site {
   /** The name of its replication slot, and the beginning of the name of its standby. */
   readonly slot: string;
   readonly isBehind: boolean;
+  /** It is in the same location as this site. */
+  readonly isNeighbour?: boolean;
   /** Its daemon has acknowledged the running lease, or its keeper reports. */
   readonly isAlive: boolean;
   /** Its daemon answers, and its keeper writes notes or is about to. */
@@ -48,12 +51,14 @@ export function ringRecordOf(
   open: (note: string) => KeeperNote | null,
 ): RingRecord | null {
   const { copies, floor } = view;
+  const own = copies.sites.find(({ isSelf }) => isSelf);
   const sites = copies.sites.map(({ address, isBehind, isAnswering, isSelf }, index): Site => {
     const { isRemoved = false, isTooOld = true, isOverdue = false, note } = view.sites[index] ?? {};
     return {
       address,
       slot: slotName(address),
       isBehind,
+      isNeighbour: areNeighbours(copies.sites[index], own),
       isAlive: isAnswering || (note !== undefined && !isOverdue),
       isNoteExpected: view.sites[index]?.isNoteExpected === true,
       isRemoved,

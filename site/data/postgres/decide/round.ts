@@ -89,3 +89,6 @@ export const replayLagOf = ({ server, data }: KeeperFacts): number | null =>
 
 /** A lag of one segment costs well under a second. */
 export const NEAR_BYTES = 16 << 20;
+
+/** A signal reaches the processes of the server one after the other, so one observation does not prove that all have it. */
+export const ENFORCED_MS = 100;

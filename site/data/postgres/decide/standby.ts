@@ -6,7 +6,14 @@ import { type Following, type Upstream } from './actions.ts';
 import { standbyName } from './names.ts';
 import { copyIfNeeded, refusalToJoin } from './repair.ts';
 import type { RingRecord, Site } from './ring-record.ts';
-import { begin, lastedMs, replayLagOf, startStandby, type KeeperRound } from './round.ts';
+import {
+  begin,
+  lastedMs,
+  NEAR_BYTES,
+  replayLagOf,
+  startStandby,
+  type KeeperRound,
+} from './round.ts';
 import { keepSlotsOfStandby } from './slots.ts';
 import { divergence, isSameTimeline, latestTimeline } from './wal.ts';
 
@@ -64,6 +71,12 @@ function isFollowing(
     data.targetTimelines.length === 0 &&
     latestTimeline(data.wal).timeline === leader.timeline
   );
+}
+
+export function servesReads(round: KeeperRound): boolean {
+  const { ring, server, setup } = round;
+  if (ring === null || server?.isOpen !== true || !isFollowing(round, ring, server)) return false;
+  return (replayLagOf(round) ?? Infinity) <= Math.max(NEAR_BYTES, setup.maxLagBytes ?? 0);
 }
 
 /** Asks the primary at the holder again and again. Returns its answer in the step in which that arrives. */

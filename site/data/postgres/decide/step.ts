@@ -5,6 +5,7 @@
 import type { KeeperNote } from '../documents/notes.ts';
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperAction } from './actions.ts';
+import { findPossibleLoss } from './answers.ts';
 import { archiveKeptFiles } from './archive.ts';
 import { databaseFactsOf, knownReplicas, noteOf, takeoverMsOf } from './describe.ts';
 import type { Data, KeeperFacts, RunningServer } from './facts.ts';
@@ -29,7 +30,7 @@ import type { RingRecord } from './ring-record.ts';
 import { lastedMs, noteStandby, standbyAt, type KeeperFinding, type KeeperRound } from './round.ts';
 import { noteRepair } from './repair.ts';
 import { stoppedNote, stoppedReport } from './stopped-keeper.ts';
-import { keepStandby, replaceUnusableData } from './standby.ts';
+import { keepStandby, replaceUnusableData, servesReads } from './standby.ts';
 import {
   fetchLaterWal,
   helpOtherSites,
@@ -78,6 +79,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   const stall = keepServer(round, verdict);
   findTroubles(round);
   findHostTroubles(round);
+  findPossibleLoss(round);
   const report = reportOf(round, isFinal ? refusal : null, stall);
   return {
     memory,
@@ -281,6 +283,7 @@ function reportOf(round: KeeperRound, refusal: string | null, stall: string | nu
     summary: {
       database: databaseFactsOf(round),
       takeoverMs: takeoverMsOf(round),
+      ...(setup.maxLagBytes === null ? {} : { maxLagBytes: setup.maxLagBytes }),
       ...pendingClients(round),
       ...(refusal === null ? {} : { declines: true }),
       ...(preparation === undefined
@@ -288,6 +291,7 @@ function reportOf(round: KeeperRound, refusal: string | null, stall: string | nu
         : { preparation: { ...preparation, text: preparation.text.slice(0, TEXT_MAX) } }),
     },
     ...(outage === null ? {} : { outage: outage.slice(0, TEXT_MAX) }),
+    ...(servesReads(round) && { servesReads: true }),
     obstacles: bounded(obstacles),
     warnings: bounded(warnings),
     replicas: knownReplicas(round),

@@ -81,6 +81,10 @@ export const KeeperNote = Type.Object({
   hasStoppedCleanly: Type.Optional(Type.Boolean()),
   /** Its standby cannot follow, or is about to stop, so commits should not wait for it. */
   isLeaving: Type.Boolean(),
+  /** It has `replication: nearby`, so it asks for later WAL before every promotion. */
+  isNearby: Type.Optional(Type.Boolean()),
+  /** With `isNearby`: its data may come from a snapshot. */
+  isUnproven: Type.Optional(Type.Boolean()),
   /** The sites for which commits wait. */
   awaits: Type.Array(Type.String()),
   /** The logical slots that would work after a failover to this site, or that should. */

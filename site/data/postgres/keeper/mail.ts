@@ -95,6 +95,7 @@ function offerOf({ resource, record }: OwnSecrets, keyring: Keyring): PostgresOf
     isConfigInData: dirname(config) === pgdata,
     keepWal: size(keepWalBytes),
     ...(maxLagBytes === null ? {} : { maxLag: size(maxLagBytes) }),
+    ...(resource.isNearby === true && { isNearby: true }),
   };
   return withSecrets(offer, keyring);
 }

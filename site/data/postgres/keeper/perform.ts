@@ -9,6 +9,7 @@ import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import { actionTable, type ActionResult, type KeeperAction } from '../decide/actions.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
+import { isAsynchronous } from '../decide/nearby.ts';
 import { obeyPoolerOrder, type PoolerControl } from '../poolers/tend.ts';
 import {
   archiveKept,
@@ -59,7 +60,7 @@ export async function performAction(
   if (action.kind === 'change-record')
     return place.link.change(action.wanted, action.token).then(() => ({}));
   if (action.kind === 'ask-primary') return place.askPrimary(action);
-  if (action.kind === 'copy') return copyAgain(watched, action.upstream);
+  if (action.kind === 'copy') return copyAgain(watched, action);
   if ('fault' in data) throw new PostgresFailure(data.detail);
   if (action.kind === 'read-wal' || action.kind === 'append-wal')
     return passWal(watched, action, data);
@@ -196,7 +197,7 @@ const dropSlot = (server: Server, name: string, isForced: boolean): Promise<void
   });
 
 const useOf = ({ resource, inspected }: Watched): ServerUse => ({
-  isSynchronous: resource.maxLagBytes === null,
+  isSynchronous: !isAsynchronous(resource),
   hasLogicalSlots: inspected?.slots.some(({ kind }) => kind === 'logical') === true,
 });
 

@@ -3,8 +3,8 @@ import { askKeeperDesk } from '../../../../core/client/ask-copies.ts';
 import { installCopy, removeStages, stageCopy, type Undo } from '../copy/make-copy.ts';
 import { foldersOf, type CopyPlan, type CopyWish } from '../copy/plan-copy.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
-import { doubtAboutData } from '../decide/repair.ts';
-import { ringRecordOf } from '../decide/ring-record.ts';
+import { doubtAboutData, neighbourToCopy } from '../decide/repair.ts';
+import { ringRecordOf, type RingRecord } from '../decide/ring-record.ts';
 import { dataReader, faultOfData } from '../server/read-data.ts';
 import { upstreamAsker } from '../server/upstream.ts';
 import { controlDetails, readControl } from '../server/control-file.ts';
@@ -27,6 +27,21 @@ async function dataAt(server: Server): Promise<Data | DataFault> {
   );
 }
 
+const ringAt = async (
+  database: LocalDatabase,
+  { keyring }: KeeperAt['secrets'],
+): Promise<RingRecord | null> =>
+  ringRecordOf(must(await askKeeperDesk(database, {})), (note) => openNote(note, keyring));
+
+export async function neighbourAt(
+  database: LocalDatabase,
+  { secrets }: KeeperAt,
+): Promise<string | undefined> {
+  const isLocated = database.copies.sites.some(({ location }) => location !== undefined);
+  const ring = isLocated ? await ringAt(database, secrets) : null;
+  return ring === null ? undefined : neighbourToCopy(ring);
+}
+
 /** Judges the data by the rule of the keeper. The command marks the site as behind before it changes anything. */
 export async function doubtAt(
   database: LocalDatabase,
@@ -36,9 +51,7 @@ export async function doubtAt(
   if (!isSetUp) return 'geobooth has not managed this data';
   try {
     const data = await dataAt(server);
-    const ring = ringRecordOf(must(await askKeeperDesk(database, {})), (note) =>
-      openNote(note, secrets.keyring),
-    );
+    const ring = await ringAt(database, secrets);
     const { upstream } = await upstreamAsker(server)({
       kind: 'ask-primary',
       site: at,
@@ -70,7 +83,7 @@ export function copySteps(
       : `keep the present data as ${pgdata}${suffix}`;
   return [
     {
-      what: `${first}copy the data from ${at}`,
+      what: `${first}copy the data from ${plan.neighbour ?? at}`,
       run: (signal) => {
         writePassword(server, secrets.keyring.current.password);
         return stageCopy(plan, { signal, onOutput });

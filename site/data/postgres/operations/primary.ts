@@ -55,6 +55,8 @@ const PROMOTED_MS = 30_000;
 export interface PrimaryOptions extends ServerChoice {
   /** Replicate asynchronously, with at most this lag, such as `64MB`. */
   readonly maxLag?: string | undefined;
+  /** That lag is allowed only to standbys in other locations. */
+  readonly isNearby?: boolean | undefined;
   /** The operator declares that the data of this site counts, although the ring knows later commits. */
   readonly isRestored?: boolean;
   /** Accept a major version that geobooth does not know. */
@@ -76,8 +78,12 @@ function checkLag({ maxLag }: PrimaryOptions): void {
 function refuseChanges(
   database: LocalDatabase,
   record: PostgresRecord,
-  { maxLag }: PrimaryOptions,
+  { maxLag, isNearby }: PrimaryOptions,
 ): void {
+  if (isNearby !== undefined && isNearby !== (record.offer.isNearby ?? false))
+    throw new PostgresFailure(
+      `the server is set up already; to change its replication, run at each site: geo resource update ${resourceId(database)} replication=${isNearby ? 'nearby' : ''} max_lag=${maxLag ?? ''}`,
+    );
   if (maxLag !== undefined && maxLag !== record.offer.maxLag)
     throw new PostgresFailure(
       `the server is set up already; to change the lag, run at each site: geo resource update ${resourceId(database)} max_lag=${maxLag}`,
@@ -127,7 +133,7 @@ async function primaryWork(database: LocalDatabase, options: PrimaryOptions): Pr
 async function setUpSteps(
   database: LocalDatabase,
   server: FoundServer,
-  { maxLag, isForced = false, access: wish = {} }: PrimaryOptions,
+  { maxLag, isNearby = false, isForced = false, access: wish = {} }: PrimaryOptions,
 ): Promise<readonly HostStep[]> {
   const { context, ticket, record: left } = database;
   const { stateDir } = context.here();
@@ -138,11 +144,11 @@ async function setUpSteps(
   }));
   if (left !== null && postmasterOf(server) === null)
     return resumption.map((step) => ({ ...step, endsRound: true }));
-  await checkPrimary(server, maxLag === undefined, isForced);
+  await checkPrimary(server, maxLag === undefined || isNearby, isForced);
   const access = await firstAccess(database, server, wish);
   warnOfLostVariables(database, server);
   const secret = left === null ? await firstSecret(database) : secretIn(left.offer);
-  const offer = await offerOf(server, secret, maxLag);
+  const offer = { ...(await offerOf(server, secret, maxLag)), ...(isNearby && { isNearby }) };
   const record: PostgresRecord = {
     offer,
     pgdata: server.pgdata,

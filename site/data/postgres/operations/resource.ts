@@ -59,6 +59,7 @@ export async function createResource(
     log: logOf(server),
     keep_wal: offer.keepWal,
     ...(offer.maxLag === undefined ? {} : { max_lag: offer.maxLag }),
+    ...(offer.isNearby === true && { replication: 'nearby' }),
   };
   const meta = new Map([['clone-max', '1']]);
   const create = createTiedResource(

@@ -24,7 +24,7 @@ import {
 } from '../server/server.ts';
 import { passwordSteps, writePassword } from './access.ts';
 import { configurationStep } from './copy-configuration.ts';
-import { copySteps, doubtAt } from './copy-data.ts';
+import { copySteps, doubtAt, neighbourAt } from './copy-data.ts';
 import { planCopy } from '../copy/plan-copy.ts';
 import { contentOf, separateWalOf } from '../server/layout.ts';
 import { type FoundServer, findServer } from './find-server.ts';
@@ -204,6 +204,7 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
     ...source,
     suffix,
     waldir: given === undefined ? separateWalOf(server) : resolve(given),
+    neighbour: await neighbourAt(database, primary),
     doubt: await doubtAt(database, primary, source),
   });
   const [stage, install] = copySteps(plan, primary, { hasData, onOutput: onProgress });

@@ -16,8 +16,9 @@ export const findOffer: FindOffer = ({ ticket, stateDir, sealed, key, siteKeys =
       ofSite ??
       (newestIn(keyringIn(reported)).serial === 0 && reported.key === undefined ? reported : null)
     );
-  const { port, keepWal, maxLag } = reported;
+  const { port, keepWal, maxLag, isNearby } = reported;
   const offer = { ...recorded, port, keepWal };
   delete offer.maxLag;
-  return maxLag === undefined ? offer : { ...offer, maxLag };
+  delete offer.isNearby;
+  return maxLag === undefined ? offer : { ...offer, maxLag, ...(isNearby && { isNearby }) };
 };

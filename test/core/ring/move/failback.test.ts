@@ -17,7 +17,7 @@ const nobody: KnownHolder = { kind: 'nobody', term: 4 };
 const unknown: KnownHolder = { kind: 'unknown' };
 
 const watched = (...holders: readonly KnownHolder[]): Watch =>
-  holders.reduce((watch, holder) => watchHolder(watch, holder, 'A'), newWatch());
+  holders.reduce((watch, holder) => watchHolder(watch, holder, ['A']), newWatch());
 
 const automatic = (window: string | null = null): Failback => ({
   kind: 'automatic',
@@ -33,7 +33,7 @@ const due = (
   holder: KnownHolder,
   { minute = 720 } = {},
   failback = automatic(),
-): boolean => isAway(watch, holder, 'A') && isDue(failback, polled(watch, 4000, 5000), minute);
+): boolean => isAway(watch, holder, ['A']) && isDue(failback, polled(watch, 4000, 5000), minute);
 
 test('the period counts only consecutive polls that found the site ready under one holder', () => {
   const ready = polled(watched(at('A', 3), unknown, at('B', 4)), 4000);
@@ -42,7 +42,7 @@ test('the period counts only consecutive polls that found the site ready under o
   expect(isDueAt(ready, 4999)).toBe(false);
   expect(isDueAt(ready, 60_000)).toBe(false);
   expect(isDueAt(unsettled(ready), 5000)).toBe(false);
-  expect(isDueAt(watchHolder(ready, at('C', 5), 'A'), 5000)).toBe(false);
+  expect(isDueAt(watchHolder(ready, at('C', 5), ['A']), 5000)).toBe(false);
 });
 
 test.each<readonly [string, readonly KnownHolder[], boolean]>([
@@ -63,7 +63,7 @@ test.each<readonly [string, readonly KnownHolder[], boolean]>([
 test('a return that has failed is not tried again', () => {
   const away = leaveIt(watched(at('B', 4)));
   expect(due(away, at('B', 4))).toBe(false);
-  expect(due(watchHolder(away, at('B', 6), 'A'), at('B', 6))).toBe(false);
+  expect(due(watchHolder(away, at('B', 6), ['A']), at('B', 6))).toBe(false);
 });
 
 test('only within its window, which may pass midnight', () => {

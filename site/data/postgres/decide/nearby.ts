@@ -1,0 +1,94 @@
+/**
+ * The primary's part of `replication: nearby`. Commits do not wait for distant standbys, so some current sites lack the newest ones.
+ * These rules hold instead, whatever the labels say, and `answers.ts` relies on them:
+ *
+ * 1. Every acknowledged commit is at two current sites, unless there is only one. A site is marked as behind only when that stays true.
+ * 2. Commits wait for a current site until it has followed their timeline. Its WAL can therefore be completed without a rewind.
+ */
+import type { Data, KeeperSetup, WalSender } from './facts.ts';
+import type { RingRecord, Site } from './ring-record.ts';
+import { ENFORCED_MS, noteStandby, standbyAt, type KeeperRound } from './round.ts';
+import { latestTimeline } from './wal.ts';
+
+/** No commit waits for any standby. */
+export const isAsynchronous = (setup: Pick<KeeperSetup, 'maxLagBytes' | 'isNearby'>): boolean =>
+  setup.maxLagBytes !== null && setup.isNearby !== true;
+
+/** How far the site may lag; null: commits wait for it. */
+export const allowedLagOf = (round: KeeperRound, { address }: Site): number | null =>
+  isAsynchronous(round.setup) || standbyAt(round, address).isExempt
+    ? round.setup.maxLagBytes
+    : null;
+
+/** Whether a site that is current has every acknowledged commit. */
+export function hasAllCommits(round: KeeperRound, address: string): boolean {
+  const { awaited, lsn } = standbyAt(round, address);
+  return round.setup.maxLagBytes === null || (lsn ?? 0) >= (awaited?.fromLsn ?? Infinity);
+}
+
+/** `isAwaited`: the setting in force and the one in the file both name the site. */
+export function noteFollower(
+  round: KeeperRound,
+  { address, note }: Site,
+  { wal }: Data,
+  { sender, isAwaited }: { readonly sender: WalSender | undefined; readonly isAwaited: boolean },
+): void {
+  const { awaited, isExempt } = standbyAt(round, address);
+  // A keeper with another setting or an earlier release would be promoted without asking for the commits that it lacks.
+  if (note !== null && note.isNearby !== true) noteStandby(round, address, { timeline: 0 });
+  else if (note !== null && sender !== undefined)
+    noteStandby(round, address, { timeline: latestTimeline(wal).timeline });
+  if (!isAwaited || isExempt) return noteStandby(round, address, { awaited: null });
+  if (!round.server?.session || awaited?.fromLsn !== undefined) return;
+  const { sinceMs = round.nowMs } = awaited ?? {};
+  const isEnforced = round.nowMs - sinceMs >= ENFORCED_MS;
+  noteStandby(round, address, { awaited: { sinceMs, ...(isEnforced && { fromLsn: wal.end }) } });
+  round.isEager = true;
+}
+
+export const currentSites = (round: KeeperRound, { others }: RingRecord): readonly Site[] =>
+  others.filter(({ address, isBehind }) => !isBehind && !standbyAt(round, address).isMarked);
+
+/**
+ * Lets commits pass the distant sites while a neighbour has them all. `lost`: the sites that need a mark. Returns a neighbour for which
+ * a quorum must first confirm that it is current, because a promotion would not ask a site that is behind.
+ */
+export function exemptDistantSites(
+  round: KeeperRound,
+  ring: RingRecord,
+  { wal }: Data,
+  lost: readonly Site[],
+): Site | undefined {
+  const neighbours = currentSites(round, ring).filter(
+    (site) =>
+      site.isNeighbour === true && !lost.includes(site) && hasAllCommits(round, site.address),
+  );
+  const isCovered = neighbours.some(({ address }) => standbyAt(round, address).isConfirmed);
+  for (const { address, isNeighbour } of ring.others) {
+    const hasFollowed = standbyAt(round, address).timeline === latestTimeline(wal).timeline;
+    const isExempt = isCovered && hasFollowed && isNeighbour !== true;
+    noteStandby(round, address, { isExempt, ...(isExempt && { awaited: null }) });
+  }
+  return isCovered ? undefined : neighbours[0];
+}
+
+/** Those of the `lost` sites that may be marked now. If no standby is left, the one with the most WAL goes last. */
+export function markableSites(
+  round: KeeperRound,
+  ring: RingRecord,
+  lost: readonly Site[],
+): readonly Site[] {
+  const current = currentSites(round, ring);
+  const spare = lost.filter(
+    (site) =>
+      site.isBehind || current.some((one) => one !== site && hasAllCommits(round, one.address)),
+  );
+  round.isEager ||= lost.length > spare.length;
+  if (spare.length > 0 || current.some((site) => !lost.includes(site))) return spare;
+  const lsnOf = ({ address, note }: Site): number =>
+    note?.wal?.end ?? standbyAt(round, address).lsn ?? Number.MAX_SAFE_INTEGER;
+  return lost.toSorted(
+    (a, b) =>
+      lsnOf(a) - lsnOf(b) || Number(a.isNeighbour === true) - Number(b.isNeighbour === true),
+  );
+}
