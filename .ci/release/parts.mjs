@@ -38,16 +38,24 @@ const suite = (name) => ({
   commands: () => [vitest('--project', name)],
 });
 
-/** Together they would exceed the time limit of a part. */
-const production = Object.entries({
+/** Splits a suite that would exceed the time limit of a part, by the titles of its tests. */
+const byTitle = (name, titles) =>
+  Object.entries(titles).map(([suffix, title]) => ({
+    ...suite(`${name}-${suffix}`),
+    commands: () => [vitest('--project', name, '-t', title)],
+  }));
+
+const production = byTitle('production', {
   15: 'PostgreSQL 15',
   18: 'PostgreSQL 18',
   poolers: 'three sites',
   load: 'disk load',
-}).map(([suffix, title]) => ({
-  ...suite(`production-${suffix}`),
-  commands: () => [vitest('--project', 'production', '-t', title)],
-}));
+});
+const locations = byTitle('locations', {
+  everywhere: 'with replication everywhere',
+  nearby: 'with replication nearby',
+  manual: 'the page on locations',
+});
 
 /** Emulation is so slow that each of these needs a part of its own. */
 const machines = Object.entries({
@@ -77,7 +85,9 @@ const ownParts = [
     installs: ['ci'],
     commands: () => [['env', 'GEOBOOTH_ALL_RELEASES=1', ...vitest('--project', 'released')]],
   },
-  ...Object.keys(tiers.release).flatMap((name) => ({ production, machines })[name] ?? suite(name)),
+  ...Object.keys(tiers.release).flatMap(
+    (name) => ({ production, locations, machines })[name] ?? suite(name),
+  ),
   { name: 'node-24', installs: ['ci'], commands: quickTests },
 ];
 

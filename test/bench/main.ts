@@ -5,6 +5,7 @@ import { journalPart } from './parts/journal.ts';
 import { loadPart } from './parts/load.ts';
 import { pacemakerPart } from './parts/pacemaker.ts';
 import { planningPart } from './parts/planning.ts';
+import { locationsPart } from './parts/locations.ts';
 import { postgresPart } from './parts/postgres.ts';
 import { resourcesPart } from './parts/resources.ts';
 import { ringsPart } from './parts/rings.ts';
@@ -26,6 +27,7 @@ const parts: readonly Part[] = [
   failoverPart,
   witnessPart,
   postgresPart,
+  locationsPart,
   pacemakerPart,
   resourcesPart,
   ringsPart,

@@ -90,6 +90,9 @@ export const operationsSections = new Map(
 export const hostsSection = (title: string) =>
   linesOf(sectionOf('docs/postgresql-hosts.md', title), hostNames);
 
+export const locationsSection = (title: string) =>
+  linesOf(sectionOf('docs/locations.md', title), ['paris-1'] as const);
+
 export const tlsSection = (title: string) =>
   linesOf(sectionOf('docs/postgresql-tls.md', title), hostNames);
 

@@ -8,6 +8,7 @@ export const addresses = {
   ...chapterAddresses,
   client: '192.168.33.100',
   'cluster3-node1': '192.168.44.100',
+  'cluster1-node2': '192.168.11.102',
   'cluster2-node2': '192.168.22.102',
 } as const;
 export type Name = keyof typeof addresses;

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { runIp } from '../../lab/lab-host.ts';
 import { runCommand } from '../../support/run-command.ts';
-import { hostNames, networkOf } from '../chapter/hosts.ts';
+import { networkOf } from '../chapter/hosts.ts';
 import { addresses, type DatabaseHosts, type Name } from './database-hosts.ts';
 
 const inRouter = ({ router }: DatabaseHosts) => ['--target', String(router.pid), '--net'];
@@ -34,18 +34,20 @@ export async function delayBetween(
   ]);
   const rules = names.flatMap((from) =>
     names
-      .filter((to) => to !== from)
+      .filter((to) => networkOf(addresses[to]) !== networkOf(addresses[from]))
       .map((to) => `rule add iif ${networkOf(addresses[from])} to ${addresses[to]} table 7`),
   );
   await runIp(hosts.router, [
     'link set delay txqueuelen 10000 up',
     'route add default dev delay table 7',
-    ...rules,
+    ...new Set(rules),
   ]);
   return line;
 }
 
-const MEMBERS = `{ ${hostNames.map((name) => addresses[name]).join(', ')} }`;
+const MEMBERS = `{ ${Object.values(addresses)
+  .filter((one) => one !== addresses.client)
+  .join(', ')} }`;
 
 /** Drops the packets between members that fit one of these nftables expressions. Without any, it heals all links. */
 export async function dropPackets(hosts: DatabaseHosts, ...matches: string[]): Promise<void> {

@@ -12,6 +12,7 @@ import {
   twoPrimariesMs,
   writesIn,
   type DatabaseHosts,
+  type Name,
   type Site,
   type Write,
 } from './database-hosts.ts';
@@ -54,18 +55,22 @@ export interface Noticed {
   readonly promotions: number;
   /** The server that is the primary now has been started during the event. */
   readonly hasRestarted: boolean;
-  readonly primary: Site;
+  readonly primary: Name;
 }
 
 export type Load = Awaited<ReturnType<typeof startLoad>>;
 
-/** `pooler`: the address of a PgBouncer; without it, the client connects to the sites. */
-export async function startLoad(hosts: DatabaseHosts, pooler?: string) {
+/** `pooler`: the address of a PgBouncer; without it, the client connects to the `servers`. */
+export async function startLoad(
+  hosts: DatabaseHosts,
+  pooler?: string,
+  servers: readonly Name[] = sites,
+) {
   const ledger = join(hosts.folderOf('client'), `load-${String(Date.now())}`);
   writeFileSync(ledger, '');
   const target =
     pooler === undefined
-      ? `5432 ${sites.map((site) => addresses[site]).join(' ')}`
+      ? `5432 ${servers.map((site) => addresses[site]).join(' ')}`
       : `6432 ${pooler}`;
   const pid = await hosts.say(
     'client',
@@ -90,7 +95,7 @@ export async function startLoad(hosts: DatabaseHosts, pooler?: string) {
     const told = await event();
     const last = await nextCommit((await nextCommit(Date.now() + 100)).endMs + 1000);
     const primary =
-      sites.find((site) =>
+      servers.find((site) =>
         pooler === undefined ? addresses[site] === last.address : site === told,
       ) ?? sites[0];
     const commits = writes.filter(({ kind }) => kind === 'commit');

@@ -88,7 +88,7 @@ Options:
                    have the same names.
                    The theme "witness" has freely drawn rings with a witness;
                    "postgres" and "postgres-recovery" run a database, and "drbd" a
-                   service on DRBD
+                   service on DRBD; "locations" has faults of whole locations
   --plan NAME      one directed plan; with FILE.json, one that was kept
   --trace          with every event: true time, member, ticket, state and term,
                    what happened and why

@@ -1,0 +1,99 @@
+// The ring of docs/examples/postgresql-locations.yaml, with a round trip of 20 ms between its locations.
+import { readFileSync } from 'node:fs';
+import { waitUntil } from '../../support/wait-until.ts';
+import {
+  addresses,
+  installDebianClusters,
+  makeDatabaseHostsWithDisks,
+  PATIENCE,
+  type Name,
+} from '../postgres/database-hosts.ts';
+import { delayBetween } from '../postgres/links.ts';
+
+export const hostOf = {
+  'paris-1': 'cluster1-node1',
+  'paris-2': 'cluster1-node2',
+  'lyon-1': 'cluster2-node1',
+  'lyon-2': 'cluster2-node2',
+  cloud: 'arbitrator-node',
+} as const;
+export const members: readonly Name[] = Object.values(hostOf);
+export const servers = members.slice(0, 4);
+export const [paris, lyon] = [servers.slice(0, 2), servers.slice(2)];
+export const locationOf = (site: Name): Name[] => (paris.includes(site) ? paris : lyon);
+
+export const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'loop-devices',
+  'nft',
+  'geobooth-build',
+  'postgresql',
+] as const;
+
+export type Replication = 'everywhere' | 'nearby';
+
+export function exampleFile(replication: Replication): string {
+  const text = readFileSync('docs/examples/postgresql-locations.yaml', 'utf8');
+  return replication === 'nearby' ? text : text.replace(/nearby\n.*max-lag.*/, replication);
+}
+
+export type FourHosts = Awaited<ReturnType<typeof makeFourHosts>>;
+
+export async function makeFourHosts() {
+  const hosts = await makeDatabaseHostsWithDisks(members);
+  const line = await delayBetween(hosts, members, 20);
+  await installDebianClusters(hosts, servers);
+  const explain = async (host: Name) =>
+    JSON.parse(await hosts.say(host, 'geo booth ticket explain db --json'));
+  /** Lets the hosts join that the command invites, and repeats it until it is done. Returns all that it has printed. */
+  const apply = async (text: string, options = '--force --replace-data'): Promise<string> => {
+    const first = hostOf['paris-1'];
+    await hosts.say(first, 'cat >/etc/booth/ring.yaml', text);
+    for (let run = 0; run < members.length; run += 1) {
+      const { code, stdout, stderr } = await hosts.run(
+        first,
+        `geo apply /etc/booth/ring.yaml ${options} --json`,
+      );
+      if (code === 0) return stdout;
+      if (code !== 4) throw new Error(stdout + stderr);
+      for (const { member, invitation } of JSON.parse(stdout).invitations)
+        await hosts.say(
+          members.find((one) => addresses[one] === member) ?? first,
+          'geo join',
+          invitation,
+        );
+    }
+    throw new Error('geo apply keeps inviting hosts');
+  };
+  /** Waits until all standbys are current, and status promises both failovers in the time of the file. */
+  const untilHealthy = (primary: Name, replication: Replication) =>
+    waitUntil(
+      `a healthy ring around ${primary}`,
+      async () => {
+        const found = await explain(primary);
+        const { holder, copies, level, failover, locationFailover } = found;
+        const near = locationOf(primary).map((one): string => addresses[one]);
+        const isHealthy =
+          holder === addresses[primary] &&
+          level === 'protected' &&
+          copies.every(
+            ({ site, state, isBehind }) =>
+              !isBehind &&
+              state === (replication === 'everywhere' || near.includes(site) ? 'sync' : 'async'),
+          ) &&
+          failover.sites.every((one) => near.includes(one)) &&
+          locationFailover.sites.length === 2 &&
+          Math.max(failover.withinMs, locationFailover.withinMs) <= 10_000;
+        if (!isHealthy) throw new Error(JSON.stringify(found));
+        return found;
+      },
+      { ...PATIENCE, everyMs: 1500 },
+    );
+  const dispose = async (): Promise<void> => {
+    line.kill();
+    await hosts.dispose();
+  };
+  return { hosts, apply, explain, untilHealthy, dispose };
+}
