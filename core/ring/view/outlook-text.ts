@@ -16,6 +16,8 @@ export function outlookText(
 
 export function locationText(outlook: LocationOutlook): string {
   const { location, loss } = outlook;
-  const cost = loss ? `, and may lose up to about ${sizeText(loss.maxBytes)} of writes` : '';
+  const cost = loss
+    ? `, and may lose up to about ${sizeText(loss.maxBytes)} of writes, and those after a network cut`
+    : '';
   return `${outlookText(`all of ${location}`, outlook)}${cost}`;
 }

@@ -46,7 +46,7 @@ export async function status(call: Call, terminal: Terminal): Promise<number> {
   if (wrong.length > 0) return tellErrors(terminal, wrong);
   if (shown.ring !== null || shown.cluster !== null || shown.verdicts.length > 0) {
     const { config } = await here.file();
-    const away = awayTickets(here.local.prefer ?? [], shown.ring?.tickets ?? [], config?.members);
+    const away = awayTickets(here.local.prefer ?? [], shown.ring?.tickets ?? [], config);
     await show(shown, away, call, terminal);
   }
   if (flags.has('--full') && format === 'text') await showDetails(shown, terminal);

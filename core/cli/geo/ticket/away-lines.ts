@@ -2,7 +2,7 @@
 import { isSameAddressText } from '../../../base/address.ts';
 import { sitesAt } from '../../../ring/config/locations.ts';
 import { isMemberName } from '../../../ring/config/member-name.ts';
-import type { RingMember } from '../../../ring/config/model.ts';
+import type { RingConfig } from '../../../ring/config/model.ts';
 import type { TicketPreference } from '../../../ring/config/preferred-site.ts';
 import type { ListedTicket } from '../../../client/ticket-list.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
@@ -18,11 +18,14 @@ export interface AwayTicket {
 export const awayTickets = (
   prefer: readonly TicketPreference[],
   tickets: readonly Pick<ListedTicket, 'ticket' | 'state' | 'leader'>[],
-  members: readonly RingMember[] = [],
+  config: RingConfig | null = null,
 ): readonly AwayTicket[] =>
   prefer.flatMap(({ ticket, site, failback }) => {
     const held = tickets.find((one) => one.ticket === ticket);
-    const homes = [site, ...sitesAt(members, site).map(({ address }) => address.text)];
+    const homes = [
+      site,
+      ...sitesAt(config?.members ?? [], site).map(({ address }) => address.text),
+    ];
     const isAway =
       held?.state === 'granted' && !homes.some((one) => isSameAddressText(held.leader ?? '', one));
     return isAway && failback.kind !== 'never' ? [{ ticket, site, failback: failback.kind }] : [];

@@ -61,11 +61,12 @@ export function resourceOf(env: Environment): Resource {
   const size = (name: string, text: string): number =>
     bytesOfSize(text) ?? invalid(name, 'a size such as 64MB');
   const [pgdata, maxLag, port] = [path('pgdata'), given('max_lag'), Number(given('port') ?? 5432)];
-  const replication = given('replication') ?? 'everywhere';
-  if (!['everywhere', 'nearby'].includes(replication))
-    invalid('replication', 'everywhere or nearby');
-  if (replication === 'nearby' && maxLag === null)
-    invalid('max_lag', 'a size such as 64MB if replication is nearby');
+  const isNearby = (): boolean => {
+    const kind = given('replication') ?? 'everywhere';
+    if (kind === 'everywhere') return false;
+    if (kind !== 'nearby') return invalid('replication', 'everywhere or nearby');
+    return maxLag !== null || invalid('max_lag', 'a size such as 64MB if replication is nearby');
+  };
   const fields = {
     ...placeOf(env),
     ticket: given('ticket') ?? invalid('ticket', 'the name of a ticket'),
@@ -80,7 +81,7 @@ export function resourceOf(env: Environment): Resource {
         : invalid('port', 'a number from 1 to 65535'),
     log: path('log', join(ownFolder({ pgdata }), 'server.log')),
     maxLagBytes: maxLag === null ? null : size('max_lag', maxLag),
-    isNearby: replication === 'nearby',
+    isNearby: isNearby(),
     keepWalBytes: size('keep_wal', given('keep_wal') ?? '1GB'),
   };
   // A server of a release before 0.9.0 has no record until its keeper has been replaced, and must keep running meanwhile.

@@ -46,6 +46,11 @@ export function noteFollower(
   round.isEager = true;
 }
 
+/** What an earlier run of the server has shown says nothing about the next one. */
+export function awaitAllAgain(round: KeeperRound, { others }: RingRecord): void {
+  for (const { address } of others) noteStandby(round, address, { isExempt: false, awaited: null });
+}
+
 export const currentSites = (round: KeeperRound, { others }: RingRecord): readonly Site[] =>
   others.filter(({ address, isBehind }) => !isBehind && !standbyAt(round, address).isMarked);
 

@@ -10,6 +10,7 @@ import { isWaitingForAnswers, notePossibleLoss } from './answers.ts';
 import { floorText, floorToContinue, meetsFloor } from './data-floor.ts';
 import type { Data } from './facts.ts';
 import type { Promotion } from './memory.ts';
+import { awaitAllAgain } from './nearby.ts';
 import { notePromotion } from './outcomes.ts';
 import { isLosslessPromotion } from './repair.ts';
 import { waitingOf } from './replication.ts';
@@ -17,7 +18,6 @@ import type { RingRecord } from './ring-record.ts';
 import {
   begin,
   changeRecord,
-  noteStandby,
   replayLagOf,
   standbyAt,
   startStandby,
@@ -50,8 +50,7 @@ export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data):
     !areMarksReady(round, ring)
   )
     return;
-  for (const { address } of ring.others)
-    noteStandby(round, address, { isExempt: false, awaited: null });
+  awaitAllAgain(round, ring);
   const waiting = waitingOf(round, ring, timeline);
   if (isDirect) return void begin(round, { kind: 'start', waiting, slot: ring.self.slot });
   notePossibleLoss(round, data);

@@ -235,7 +235,7 @@ function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
     sender !== undefined &&
     (before.isJoining || data.wal.end - sender.flushLsn <= nearBytes(maxLagBytes));
   const enforcedSinceMs =
-    isJoining && before.isJoining && (maxLagBytes !== null || isEnforced(round, sender, data))
+    isJoining && before.isJoining && isEnforced(round, site, sender, data)
       ? (before.enforcedSinceMs ?? nowMs)
       : null;
   const isProven = nowMs - (enforcedSinceMs ?? nowMs) >= ENFORCED_MS;
@@ -257,9 +257,17 @@ function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
 const hasReplayed = (sender: WalSender | undefined, lsn: number | null): boolean =>
   sender !== undefined && lsn !== null && Math.min(sender.flushLsn, sender.replayLsn) >= lsn;
 
-function isEnforced({ server }: KeeperRound, { isAwaited }: WalSender, { written }: Data): boolean {
-  const session = server?.session;
-  return isAwaited && session?.isEnforced === true && session.names === written.names;
+function isEnforced(
+  round: KeeperRound,
+  site: Site,
+  { isAwaited }: WalSender,
+  { written }: Data,
+): boolean {
+  const session = round.server?.session;
+  return (
+    allowedLagOf(round, site) !== null ||
+    (isAwaited && session?.isEnforced === true && session.names === written.names)
+  );
 }
 
 /** For status. */

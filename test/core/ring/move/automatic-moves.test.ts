@@ -51,6 +51,11 @@ function movesOf(
   return begun;
 }
 
+const preferring = (...homes: string[]) =>
+  new Map([
+    [TICKET, { policy: { kind: 'automatic', stableMs: 120_000, window: null } as const, homes }],
+  ]);
+
 const held = (
   here: Partial<SiteTicketReport>,
   there: Partial<SiteTicketReport> = {},
@@ -154,8 +159,10 @@ test.each<[string, (atS: number) => KnowledgePlan, number[]]>([
     [],
   ],
 ])('a failback after 120 s, if %s', (_, planAt, expected) => {
-  const failbacks = new Map([
-    [TICKET, { kind: 'automatic', stableMs: 120_000, window: null } as const],
-  ]);
+  const failbacks = preferring(self);
   expect(movesOf(planAt, { failbacks })).toEqual(expected);
+});
+
+test('a ticket does not fail back within its preferred location', () => {
+  expect(movesOf(() => away(), { failbacks: preferring(self, other) })).toEqual([]);
 });

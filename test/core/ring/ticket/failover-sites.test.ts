@@ -121,3 +121,16 @@ test.each([
   expect(answersToGrant(on, part).includes('failed')).toBe(!isGranted);
   expect(on.state().role === 'leader').toBe(isGranted);
 });
+
+test.each([
+  ['a neighbour of the holder', [A, B], {}, 0],
+  ['a neighbour that is last in failover-sites', [A, B], among(D, A), 0],
+  ['a distant site', [B, D], {}, 500],
+  ['a distant site that is last in failover-sites', [B, D], among(D, A), 500],
+  ['a distant site, if the holder has no neighbour,', [B], {}, 0],
+])('%s waits for its head start only', (_, near, options, waitMs) => {
+  const located = members.map((one) => (near.includes(one) ? { ...one, location: 'a' } : one));
+  const lateMs = (standsAfterMs({ members: located, ...options }) ?? Infinity) - D_MS - waitMs;
+  expect(lateMs).toBeGreaterThanOrEqual(0);
+  expect(lateMs).toBeLessThanOrEqual(200);
+});

@@ -12,6 +12,8 @@ const NOW = 1_795_178_304_693;
 export interface KnowledgePlan {
   readonly sites?: number;
   readonly arbitrators?: number;
+  /** Of the first members. */
+  readonly locations?: readonly string[];
   /** Two sites and a witness. */
   readonly hasWitness?: boolean;
   readonly ticket?: Partial<TicketDocument>;
@@ -34,10 +36,14 @@ export const unreachable = {
 
 export function knowledgeOf(plan: KnowledgePlan = {}): RingKnowledge {
   const lines = ['expire = 30', 'renewal-freq = 15', 'timeout = 1', 'retries = 3'];
-  const config =
+  const plain =
     plan.hasWitness === true
       ? configOfRoles(['site', 'site', 'witness'], [`ticket = "${TICKET}"`, ...lines])
       : ringConfig(plan.sites ?? 2, plan.arbitrators ?? 1, lines);
+  const config = {
+    ...plain,
+    members: plain.members.map((one, index) => ({ ...one, location: plan.locations?.[index] })),
+  };
   const addresses = config.members.map(({ address }) => address.text);
   const [holder = ''] = addresses;
   const planOf = (index: number): MemberPlan => plan.members?.[index + 1] ?? {};

@@ -85,7 +85,7 @@ export interface KeeperScene {
   results?: Partial<Record<KeeperAction['kind'], ActionResult>>;
 }
 
-function factsOf(
+export function factsOf(
   intent: KeeperFacts['intent'],
   scene: KeeperScene,
   behind: boolean,

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { CONFIG, LYON, MEMBERS, PARIS, read, ringPlan, wanted } from './described.ts';
+
+const NORTH = `${MEMBERS}locations: { north: [lyon, paris] }\n`;
+const database = (fields: string) => `tickets: { db: { postgres: { ${fields} } } }`;
+
+test.each([
+  ['locations: { paris: [paris] }', 'apply-duplicate'],
+  ['locations: { a: paris, A: lyon }', 'apply-duplicate'],
+  ['locations: { a: paris, b: paris }', 'apply-duplicate'],
+  ['locations: { a: [pari] }', 'apply-value'],
+  ['locations: { a: [witness] }', 'apply-value'],
+  ['locations: { a: [] }', 'apply-value'],
+  ['locations: { "a b": paris }', 'apply-value'],
+  ['locations: { a: cloud }\nat: { a: {} }', 'apply-unknown-key'],
+  [database('replication: nearby'), 'apply-value'],
+  [database('replication: everywhere, max-lag: 1MB'), 'apply-value'],
+])('%s is refused', (text, code) => {
+  expect(read(MEMBERS + text).error).toMatchObject([{ code }]);
+});
+
+test('a location stands for its sites, and a site overrides it', () => {
+  const { members, tickets } =
+    wanted(`${NORTH}settings: { prefer: web north manual, failover-sites: web lyon north }
+tickets:
+  web:
+    start-at: north
+    resources:
+      - name: a
+        agent: ocf:geobooth:dummy
+        sites: north
+        at:
+          lyon: { parameters: { x: lyon }, operations: { monitor: { timeout: 2s } } }
+          north: { parameters: { x: north, y: north }, operations: { monitor: { interval: 1s } } }`);
+  const [paris, lyon] = members.map(({ site }) => site);
+  expect(tickets[0].startAt).toBe(LYON);
+  expect(paris.settings.values).toEqual({
+    prefer: 'web north manual',
+    'failover-sites': `web ${LYON} north`,
+  });
+  expect(paris.resources[0].parameters.values).toEqual({ x: 'north', y: 'north' });
+  expect(lyon.resources[0].parameters.values).toEqual({ x: 'lyon', y: 'north' });
+  expect(lyon.resources[0].operations).toEqual({ monitor: [{ interval: '1s', timeout: '2s' }] });
+  expect(lyon.overrides.web.keys.a).toEqual(['operation monitor', 'parameter x', 'parameter y']);
+});
+
+test('labels are added and removed without an interruption, with a warning of a bad layout', () => {
+  const added = ringPlan(NORTH);
+  expect(added).toMatchObject({
+    codes: ['location-fatal'],
+    interruptions: [],
+    steps: [{ action: { kind: 'activate' } }],
+  });
+  const config = added.steps[0].action.to;
+  expect(config).toContain(`#geobooth: location = north ${PARIS}\n`);
+  const hosts = [{ config }, { config }, { config }];
+  expect(ringPlan(NORTH, hosts).steps).toEqual([]);
+  expect(ringPlan(MEMBERS, hosts).steps).toMatchObject([{ action: { to: CONFIG } }]);
+});
