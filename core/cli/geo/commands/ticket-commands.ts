@@ -179,7 +179,7 @@ export const ticketCommands: readonly Command[] = [
   {
     name: 'standby|booth site standby',
     takes: '[<site>]',
-    does: 'move all services off this site, or off all sites of a location, for maintenance; such a site takes no ticket automatically until "geo unstandby", but keeps its vote',
+    does: 'move all services off this site, for maintenance; with a location, off all its sites; such a site takes no ticket automatically until "geo unstandby", but keeps its vote',
     flags: [...stateFlags, '--self', '--to', '--timeout'],
     memberAt: 0,
     showsNames: true,
@@ -190,7 +190,7 @@ export const ticketCommands: readonly Command[] = [
   {
     name: 'unstandby|booth site unstandby',
     takes: '[<site>]',
-    does: 'let this site, or all sites of a location, take over services again; ends "geo standby"',
+    does: 'let this site take over services again; ends "geo standby", also that of a location',
     flags: [...stateFlags, '--self'],
     memberAt: 0,
     showsNames: true,

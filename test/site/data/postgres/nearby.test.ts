@@ -102,7 +102,7 @@ test('a lost neighbour is marked only when a distant site has all commits, and r
 
 test('if all standbys are lost, the neighbour is marked last', () => {
   const see = nearbyKeeper('primary');
-  see();
+  see({ C: lagging(8), D: lagging(8) });
   expect(see({ B: dead, C: dead, D: dead })).toMatchObject({ awaited: '', behind: 'CDB' });
 });
 
