@@ -46,13 +46,14 @@ describeWith(['root', 'qemu'], 'whole machines', () => {
     'the watchdog resets a holder whose daemon and guard hang',
     { timeout: STEP_MS },
     async () => {
-      const { paris, lyon } = scene.lab;
+      const { paris } = scene.lab;
       const bootId = () => paris.say('cat /proc/sys/kernel/random/boot_id', 20_000);
       const before = await bootId();
       await paris.say('pkill -STOP -f "^(boothd|geobooth-guard) "');
-      await expectSafe(scene, await untilCommits(scene, lyon));
-      expect(await until('paris to answer', bootId)).not.toBe(before);
+      await until('paris to boot again', async () => (await bootId()) !== before);
       scene.client.reconnect(paris);
+      // Either site may serve, because paris takes its ticket back if it boots within the lease.
+      await untilCommits(scene);
       await expectProtected(scene);
     },
   );
@@ -61,20 +62,22 @@ describeWith(['root', 'qemu'], 'whole machines', () => {
     'a holder that was paused acknowledges nothing after a failover',
     { timeout: STEP_MS },
     async () => {
-      const { paris, lyon } = scene.lab;
-      await lyon.pause();
-      await expectSafe(scene, await untilCommits(scene, paris));
-      await lyon.resume();
-      await until('lyon to stop', () => expectStopped(lyon).then(() => true));
+      const holder = await untilCommits(scene);
+      const other = scene.lab.otherThan(holder);
+      await holder.pause();
+      await expectSafe(scene, await untilCommits(scene, other));
+      await holder.resume();
+      await until(`${holder.name} to stop`, () => expectStopped(holder).then(() => true));
       // Its clock has stood still, and the ring accepts only ten minutes of difference.
-      await lyon.say(`date --set @${String(Math.round(Date.now() / 1000))}`);
-      expect(await expectProtected(scene)).toBe(paris);
+      await holder.say(`date --set @${String(Math.round(Date.now() / 1000))}`);
+      expect(await expectProtected(scene)).toBe(other);
     },
   );
 
   test('after a forced grant, only an operator discards writes', { timeout: STEP_MS }, async () => {
     const { lab, client } = scene;
-    await lab.cloud.say('geo move shop lyon');
+    if ((await untilCommits(scene)) !== lab.lyon) await lab.cloud.say('geo move shop lyon');
+    await expectProtected(scene);
     await lab.cut(lab.lyon, 'data');
     await untilStatus(scene, /UNPROTECTED: paris is (?:\S+ \w+ )?behind/);
     await untilCommits(scene, lab.lyon);

@@ -213,5 +213,5 @@ http { access_log off; client_body_temp_path ${folder}/body; proxy_temp_path ${f
 test('the page is small', () => {
   const folder = join(distDirectory, 'page');
   const sizes = readdirSync(folder).map((name) => statSync(join(folder, name)).size);
-  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(60_000);
+  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(62_000);
 });

@@ -4,7 +4,7 @@
 export const withoutCommand: readonly string[] = `
   abstaining archive-failing archive-gap archive-unreadable being-moved booth-member clock-rate cluster-full
   cluster-no-quorum cluster-slow cluster-unread cluster-unseen commits-unsynced copy-behind copy-not-ready copy-unconfirmed
-  data-foreign data-missing
+  commits-lost data-foreign data-missing location-fatal
   database-copying database-misconfigured database-starting disk-failed disks-differ floor-unsupported grant-not-stored handler-failed
   journal-unusable keeper-failing keeper-locked-out keeper-silent kill-unavailable lease-not-enforced lost-in-move
   members-changing no-guard no-spare-member no-standby-site not-authenticated not-confirmed one-way other-obstacle

@@ -90,19 +90,25 @@ describeWith(needs, 'clients of a database', () => {
   }, STORY.timeout);
   afterAll(() => hosts.dispose(), STORY.timeout);
 
-  test('the plain port serves the two checks, and nothing else', STORY, async () => {
+  test('the plain port serves the three checks, and nothing else', STORY, async () => {
     await type(checks);
     await untilStatus(hosts, one, /^db up at cluster1-node1.*in sync/);
     const paths = [
       '/tickets/db/held-here',
       '/tickets/db/up-here',
+      '/tickets/db/standby-here',
       '/tickets/other/up-here',
       '/tickets/db/postgres',
       '/ring',
     ];
     const answers = (site: Site) => Promise.all(paths.map((path) => check(site, path)));
-    expect(await answers(one)).toEqual(['200', '200', '404', '404', '404']);
-    expect(await answers(two)).toEqual(['503', '503', '404', '404', '404']);
+    await waitUntil(
+      'the standby to serve reads',
+      async () => (await answers(two)).includes('200'),
+      PATIENCE,
+    );
+    expect(await answers(one)).toEqual(['200', '200', '503', '404', '404', '404']);
+    expect(await answers(two)).toEqual(['503', '503', '200', '404', '404', '404']);
     expect(await hosts.say(one, 'cd /; runuser -u postgres -- geo booth ticket held db')).toBe(
       'db is held here',
     );

@@ -5,8 +5,6 @@ import type { CheckerKind } from './checker.ts';
 /** By then, a site that has returned has caught up. */
 const CALM_MS = 25_000;
 
-export const NEIGHBOUR_TAKEOVERS = 'takeovers by a neighbour';
-
 export const neighboursFirst: CheckerKind = {
   name: 'neighbours-first',
   create: ({ plan, nowMs, report, measure }) => {
@@ -37,7 +35,7 @@ export const neighboursFirst: CheckerKind = {
         }
         if (seen.kind !== 'granting' || seen.host === holder) return;
         if (loss !== null) {
-          if (locationOf(seen.host) === locationOf(holder)) measure(NEIGHBOUR_TAKEOVERS, 1);
+          if (locationOf(seen.host) === locationOf(holder)) measure('takeovers by a neighbour', 1);
           else report(`${seen.host} takes over from ${holder}, although a neighbour could`);
         }
         [holder, loss] = [seen.host, null];

@@ -15,8 +15,6 @@ export type CommitLedger = ReturnType<typeof commitLedger>;
 
 export const SNAPSHOT_LOSSES = 'seeds that lose a commit under the exception for snapshots';
 
-export const LOCATION_LOSSES = 'losses after the loss of a location';
-
 /** Reports that a fault has delayed arrive within this time after its end. */
 const AFTERMATH_MS = 15_000;
 /** Within this time, a healthy ring has stored a floor above a commit. */

@@ -28,6 +28,22 @@ const rows = [
     'return false;',
     'primary-is-cut-off',
   ],
+  [
+    'nearby-asks-nobody',
+    'a distant site is promoted without the commits that an answering site has',
+    `${DECIDE}/answers.ts`,
+    'note?.isUnproven !== true).length > 0',
+    'note?.isUnproven !== true).length < 0',
+    'only-the-neighbour-has-all-commits',
+  ],
+  [
+    'nearby-hides-a-loss',
+    'a promotion without the last commits is not reported',
+    `${DECIDE}/promotion.ts`,
+    'notePossibleLoss(round, data);',
+    '',
+    'location-of-the-primary-is-lost',
+  ],
 ] as const;
 
 const losses = rows.map(([name, recreates, file, find, replace, theme]): Mutant => ({
@@ -56,6 +72,16 @@ const outage = (name: string, recreates: string, theme: string, ...edits: Edit[]
 
 export const keeperMutants: readonly Mutant[] = [
   ...losses,
+  outage(
+    'nearby-site-comes-last',
+    'a distant site takes over although a neighbour could',
+    'neighbour-replaces-the-primary',
+    {
+      file: 'core/ring/config/locations.ts',
+      find: 'one?.location !== undefined &&',
+      replace: 'false &&',
+    },
+  ),
   outage(
     'keeper-hangs-unnoticed',
     'a keeper that hangs is not replaced',

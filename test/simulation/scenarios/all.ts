@@ -2,6 +2,7 @@
 import { assert } from '../../../core/base/assert.ts';
 import { backupScenarios } from './backups.ts';
 import { copyScenarios } from './copies.ts';
+import { locationScenarios } from './locations.ts';
 import { databaseScenarios } from './database.ts';
 import { drbdScenarios } from './drbd.ts';
 import { flipScenarios } from './flips.ts';
@@ -52,6 +53,7 @@ export const allScenarios: readonly Scenario[] = [
 export const namedScenarios: readonly Scenario[] = [
   ...allScenarios,
   ...databaseScenarios,
+  ...locationScenarios,
   ...drbdScenarios,
   ...shortLeaseScenarios,
 ];

@@ -34,7 +34,7 @@ export function databasePlan({ items, hosts, ticket }: PlanParts): Plan {
   };
 }
 
-const trouble = (name: Trouble, at: string, atMs: number, forMs = LASTING_MS): PlanItem => ({
+export const trouble = (name: Trouble, at: string, atMs: number, forMs = LASTING_MS): PlanItem => ({
   atMs,
   kind: 'data',
   trouble: name,
@@ -42,7 +42,7 @@ const trouble = (name: Trouble, at: string, atMs: number, forMs = LASTING_MS): P
   forMs,
 });
 
-const powerCut = (at: string, atMs: number, forMs = LASTING_MS): PlanItem => ({
+export const powerCut = (at: string, atMs: number, forMs = LASTING_MS): PlanItem => ({
   atMs,
   kind: 'power-loss',
   host: at,

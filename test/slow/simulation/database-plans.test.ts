@@ -1,12 +1,15 @@
-/** Runs the directed plans with a database. Each must end with a primary that has every commit. */
+/** Runs the directed plans with a database. Each must end with a primary that has every commit, unless it loses a location. */
 import { expect, test } from 'vitest';
 import { violationLine } from '../../simulation/checkers/checker.ts';
 import { runPlan } from '../../simulation/run-seed.ts';
 import { databaseScenarios } from '../../simulation/scenarios/database.ts';
+import { locationScenarios } from '../../simulation/scenarios/locations.ts';
 
-test.for(databaseScenarios)('$name', async ({ plan }) => {
+test.for([...databaseScenarios, ...locationScenarios])('$name', async ({ name, plan }) => {
   const { violations, counts } = await runPlan(plan);
   expect(violations.map(violationLine)).toEqual([]);
   expect(counts['ends with a primary']).toBe(1);
-  expect(Object.keys(counts).filter((what) => what.startsWith('losses'))).toEqual([]);
+  expect(Object.keys(counts).filter((what) => what.startsWith('losses'))).toEqual(
+    name === 'location-of-the-primary-is-lost' ? ['losses after the loss of a location'] : [],
+  );
 });
