@@ -118,6 +118,8 @@ export type ClusterSurvey = Static<typeof ClusterSurvey>;
 const HostSurvey = Type.Object({
   /** Absent: it runs release 0.6.0, which knows some tasks only as command lines. */
   hasTypedTasks: Type.Optional(flag),
+  /** Absent: its release is older than 0.13.0. */
+  knowsLocations: Type.Optional(flag),
   /** The members with which it has yet to exchange tokens. Only present if the task has asked for them. */
   missingTrust: Type.Optional(words),
   /** Its name in Pacemaker; null: the member has one host. */

@@ -33,7 +33,10 @@ export function locationsIn(
     for (const label of listOf(members)) {
       const other = found.get(label);
       if (!labels.includes(label))
-        refuse(path, `${excerpt(label)} is not a member of this file${nameHint(label, labels)}`);
+        refuse(
+          path,
+          `${excerpt(label)} is not the name of a member${nameHint(label, labels) || `; write a list of names, such as [${labels.slice(0, 2).join(', ')}]`}`,
+        );
       else if (other === undefined) found.set(label, name);
       else refuse(path, `${label} is already in the location ${other}`, 'apply-duplicate');
     }

@@ -292,14 +292,19 @@ function settingLine(key: string, line: string, path: Path, scene: SiteScene): s
       path,
       `${key} must begin with a ticket name, but ${unknownName('a ticket of this file', first, tickets)}`,
     );
-  const isSite = (index: number): boolean =>
-    key === 'failover-sites' || (key === 'prefer' && index === 0);
+  const addressesOf = (word: string): readonly string[] => {
+    const found = sitesNamed(word, path, scene);
+    return found.length === 0 ? [word] : found;
+  };
+  // With addresses, the list stays right while a location is renamed.
+  if (key === 'failover-sites') {
+    const all = rest.flatMap(addressesOf);
+    return [first, ...(all.length > rest.length ? new Set(all) : all)].join(' ');
+  }
+  const isSite = (word: string, index: number): boolean =>
+    key === 'prefer' && index === 0 && sitesInLocation(word, scene).length === 0;
   return [
     first,
-    ...rest.flatMap((word, index) =>
-      isSite(index) && sitesInLocation(word, scene).length === 0
-        ? sitesNamed(word, path, scene)
-        : word,
-    ),
+    ...rest.flatMap((word, index) => (isSite(word, index) ? addressesOf(word) : word)),
   ].join(' ');
 }

@@ -1,7 +1,9 @@
 /** Compares the locations of a file with those in booth.conf. */
-import { warning, type Problem } from '../../base/problem.ts';
+import { problem, warning, type Problem } from '../../base/problem.ts';
 import { labelsIn, withLabels } from '../../ring/config/edit/location.ts';
 import { isMemberLine, type FileLine } from '../../ring/config/edit/text.ts';
+import { isMemberName } from '../../ring/config/member-name.ts';
+import { readPreference } from '../../ring/config/preferred-site.ts';
 import { isWitnessAddress } from '../../ring/config/witness-address.ts';
 import { fatalLocations } from '../../ring/readiness/location-outlook.ts';
 import { WITNESS_LABEL } from '../file/locations.ts';
@@ -68,3 +70,19 @@ export function layoutWarnings({ members, witness, locations }: WantedRing): rea
   });
   return fatalLocations(located).map((text) => warning('location-fatal', text));
 }
+
+/** An earlier release ignores the labels, but would refuse such a `prefer`, and would take `nearby` for asynchronous replication. */
+export const sitesTooOld = ({ members }: PlanInput): readonly Problem[] =>
+  members.flatMap(({ label, hosts, wanted: { settings, databases } }) => {
+    const isNeeded =
+      (settings.values['prefer'] ?? '')
+        .split('\n')
+        .some((line) => isMemberName(readPreference(line)?.site ?? '')) ||
+      databases.some(({ parameters }) => parameters['replication'] === 'nearby');
+    return isNeeded && hosts.some(({ knowsLocations }) => knowsLocations !== true)
+      ? problem(
+          'release-differs',
+          `"replication: nearby" and a location in prefer need geobooth 0.13.0 or later; upgrade ${label} first`,
+        )
+      : [];
+  });

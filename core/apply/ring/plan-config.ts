@@ -9,7 +9,7 @@ import type { Part, Difference } from '../model.ts';
 import { partOf, differencesOf, mapValues, differenceAbout, withoutEmpty } from '../parts.ts';
 import { settingsInLines } from '../site/local-settings.ts';
 import type { HostSurvey } from '../tasks.ts';
-import { layoutWarnings, locationParts, withWantedLocations } from './locations.ts';
+import { layoutWarnings, locationParts, sitesTooOld, withWantedLocations } from './locations.ts';
 import { type MatchedTicket, isSameTicket, matchTicket } from './match-ticket.ts';
 import {
   configLines,
@@ -53,7 +53,7 @@ export function planConfig(input: PlanInput, plan: RingPlan): string {
       : withStanzas(lines, new Map(changed.map(([name, { options }]) => [name, options]))),
   );
   const text = fileText(joinLines(withWantedLocations(input, configLines({ config }))));
-  plan.problems.push(...layoutWarnings(input.file));
+  plan.problems.push(...layoutWarnings(input.file), ...sitesTooOld(input));
   for (const [name, ticket] of changed)
     checkHeldTicket(input, { old: stanzas.get(name), ticket }, plan);
   const listed = input.members.filter(({ isNew }) => !isNew);

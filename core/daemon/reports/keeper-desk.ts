@@ -150,13 +150,12 @@ const isWaived = (
   sole !== undefined || floor?.waivedFor === self || (lease !== null && waivedTerm === term);
 
 function keepReport(
-  { member, clock, changes, log }: DeskWorld,
+  { member, clock, changes }: DeskWorld,
   slot: TicketSlot,
   report: KeeperReport,
 ): void {
   const at = clock.now();
   const before = recentKeeperReport(slot, at);
-  logLoss(log, slot, report);
   slot.keeper = { report, at };
   if (report.summary.database.role === 'primary') delete slot.waivedTerm;
   slot.replicas.clear();
@@ -165,16 +164,6 @@ function keepReport(
     if (id !== undefined && isReplicaState(state)) slot.replicas.set(id, { state, lagBytes, at });
   }
   if (before === undefined || stableReportText(before) !== stableReportText(report)) changes.note();
-}
-
-/** The keeper forgets this warning, so it also goes into the history. */
-function logLoss(log: Log, { config, keeper, state }: TicketSlot, report: KeeperReport): void {
-  const [before, now] = [keeper?.report, report].map(
-    (one) => one?.warnings.find(({ code }) => code === 'commits-lost')?.message,
-  );
-  if (now === undefined || now === before) return;
-  const fields = { ticket: config.name, term: state.term };
-  log.write({ level: 'warning', event: 'commits-lost', message: `${config.name}: ${now}`, fields });
 }
 
 const LATE_MS = 500;

@@ -48,6 +48,7 @@ export async function surveyHost(
   ];
   const survey: HostSurvey = {
     hasTypedTasks: true,
+    knowsLocations: true,
     config: here.bytes.ok ? fileText(here.bytes.value) : '',
     memberName: here.local.memberName ?? null,
     witness: witnessSettings(here, config),

@@ -2,7 +2,7 @@
  * Reads which sites take a ticket after a failure, and in which order. A line of `NAME.local.conf`:
  * `failover-sites = TICKET SITE …`.
  */
-import { readPlace } from './locations.ts';
+import { readPlace } from './member-name.ts';
 
 export interface TicketSites {
   readonly ticket: string;

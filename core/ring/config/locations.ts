@@ -2,7 +2,7 @@
  * A location is a label for members that can fail together. It changes which site goes first, and never who may vote or hold a
  * ticket. A member without one is in a location of its own. A line of booth.conf: `#geobooth: location = NAME MEMBER…`.
  */
-import { isSameAddressText, parseAddress, type MemberId } from '../../base/address.ts';
+import { isSameAddressText, type MemberId } from '../../base/address.ts';
 import type { Report } from './collect-problems.ts';
 import { excerpt } from './excerpt.ts';
 import type { Statement } from './line-syntax.ts';
@@ -24,10 +24,6 @@ export const locationsOf = (members: readonly Located[]): readonly string[] => [
 /** Like the names of members, those of locations ignore case. */
 export const locationNamed = (members: readonly Located[], word: string): string | undefined =>
   locationsOf(members).find((name) => name.toLowerCase() === word.toLowerCase());
-
-/** An address in its usual spelling, or a word that can name a location; null: it is neither. */
-export const readPlace = (word: string): string | null =>
-  parseAddress(word)?.text ?? (isMemberName(word) ? word : null);
 
 /** The site with that address, or all sites of that location. */
 export function sitesAt(members: readonly RingMember[], place: string): readonly RingMember[] {

@@ -3,7 +3,7 @@
  * `prefer = TICKET SITE never | manual | [after-stable SPAN] [window HH:MM-HH:MM]`.
  */
 import { spanWithUnitMs } from '../../base/span.ts';
-import { readPlace } from './locations.ts';
+import { readPlace } from './member-name.ts';
 
 export interface TicketPreference {
   readonly ticket: string;

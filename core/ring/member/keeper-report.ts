@@ -65,6 +65,14 @@ export const KeeperSummary = Type.Object({
       description: 'how far a copy that writes do not wait for may lag, and still take over',
     }),
   ),
+  lossEpochMs: Type.Optional(
+    Type.Number({ description: 'the time of the warning `commits-lost`' }),
+  ),
+  awaitsCatchUp: Type.Optional(
+    Type.Boolean({
+      description: 'true: writes wait until other sites have caught up, and so would a move',
+    }),
+  ),
   preparation: Type.Optional(
     Type.Object(
       { move: name, state: Type.Enum(['busy', 'done', 'failed']), text },

@@ -153,7 +153,11 @@ function decideFailback(turn: Turn, self: SeenMember, facts: SiteFacts): void {
   const { policy, homes = [] } = context.failbacks.get(ticket) ?? {};
   const { failback: before, open } = stateOf(turn, ticket);
   if (open !== null) return;
-  if (policy === undefined) return update(turn, ticket, { failback: idle.failback });
+  // While a location is renamed, `prefer` names none for a moment. That must not undo an operator's move.
+  if (policy === undefined)
+    return update(turn, ticket, {
+      failback: { ...idle.failback, isLeft: before.isLeft && facts.holder !== self },
+    });
   const couldReturn =
     isAway(before, context.holderOf(ticket), homes) && couldMove('failback', self, facts);
   const failback = couldReturn ? foundReady(before, context.nowMs) : unsettled(before);

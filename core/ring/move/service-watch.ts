@@ -92,7 +92,7 @@ export function watchService(
 /** Only its agent knows whether a start makes progress. If it fails or times out, it has made none, and all of its time counts. */
 function downtime(
   before: ServiceWatch,
-  { resources }: SiteTicketReport,
+  { resources, keeper }: SiteTicketReport,
   hasFailed: boolean,
   passedMs: number,
 ): Pick<ServiceWatch, 'isDown' | 'downMs' | 'startingMs' | 'hasFailedToStart'> {
@@ -102,7 +102,9 @@ function downtime(
   const isInVain = hasFailed && before.startingMs !== null;
   const hasFailedToStart = before.hasFailedToStart || isInVain;
   return {
-    isDown: hasFailedToStart || !(isAny('starting') || isAny('stopping')),
+    isDown:
+      hasFailedToStart ||
+      !(isAny('starting') || isAny('stopping') || keeper?.awaitsCatchUp === true),
     downMs: before.downMs + (before.isDown ? passedMs : isInVain ? startingMs : 0),
     startingMs: isAny('starting') ? startingMs : null,
     hasFailedToStart,

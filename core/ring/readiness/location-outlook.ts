@@ -30,7 +30,10 @@ const votesText = (left: number, quorum: number): string =>
   `the other members have only ${String(left)} of the ${String(quorum)} votes that are needed`;
 
 function lossAt(sites: readonly string[], facts: OutlookFacts): Pick<LocationOutlook, 'loss'> {
-  const maxBytes = ticketIn(facts.holder?.report, facts.ticket.ticket)?.keeper?.maxLagBytes;
+  // The keeper of the holder may be silent.
+  const [maxBytes] = [facts.holder, ...facts.ring.seen].flatMap(
+    (one) => ticketIn(one?.report, facts.ticket.ticket)?.keeper?.maxLagBytes ?? [],
+  );
   const lags = otherCopies(facts)
     .filter(({ site, state }) => sites.includes(site) && state !== 'sync')
     .map(({ lagBytes }) => lagBytes ?? Infinity);

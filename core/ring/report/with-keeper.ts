@@ -7,13 +7,13 @@ import { concernsClients } from './database-troubles.ts';
 import type { ClusterTicketReport, Obstacle } from './member-report.ts';
 
 /** A keeper reports at least every `KEEPER_WAIT_MS`. */
-const SILENT_MS = 15_000;
+export const KEEPER_SILENT_MS = 15_000;
 
 export const recentKeeperReport = (
   { keeper }: TicketSlot,
   now: Instant,
 ): KeeperReport | undefined =>
-  keeper !== undefined && now - keeper.at < SILENT_MS ? keeper.report : undefined;
+  keeper !== undefined && now - keeper.at < KEEPER_SILENT_MS ? keeper.report : undefined;
 
 const silent: Obstacle = {
   code: 'keeper-silent',
@@ -40,7 +40,7 @@ export function withKeeper(
   const report = recentKeeperReport(slot, now);
   if (own?.isSwitchedOff === true) return withClientWarnings(cluster, report);
   if (report === undefined)
-    return isActive && now - (member.servesSince ?? now) >= SILENT_MS
+    return isActive && now - (member.servesSince ?? now) >= KEEPER_SILENT_MS
       ? withSilence(cluster, slot)
       : cluster;
   return overlaid(cluster, report, isActive);

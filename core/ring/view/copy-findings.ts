@@ -1,18 +1,34 @@
 /** Shows what a failover would lose, and which copies of the data need attention. */
 import { sizeText } from '../../base/byte-size.ts';
 import { kindOf } from '../../base/data-kind-name.ts';
+import { areNeighbours } from '../config/locations.ts';
 import { behindText, copyOf, otherCopies, type CopyFacts } from '../readiness/copies.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import { ticketIn } from '../report/member-report.ts';
 import { databasesOf } from './databases.ts';
 import { finding, type Finding } from './explanation.ts';
 
-/** What a failover to one of these sites would lose; empty: no agent has said it. */
-export function dataLossText(sites: readonly SeenMember[], facts: CopyFacts): string {
+/** What a failover to one of these sites would lose; empty: no agent has said it. `lost`: a location that fails with the holder. */
+export function dataLossText(
+  sites: readonly SeenMember[],
+  facts: CopyFacts,
+  lost?: string,
+): string {
   const copies = sites.map((site) => copyOf(site, facts));
   if (copies.every((one) => one?.state === 'sync')) return 'in sync';
   const lags = copies.flatMap((one) => (one?.state === 'async' ? (one.lagBytes ?? 0) : []));
-  return lags.length === 0 ? '' : `asynchronous: would lose ${sizeText(Math.max(...lags))} now`;
+  if (lags.length === 0) return '';
+  const size = sizeText(Math.max(...lags));
+  // Only with `replication: nearby` does a keeper allow a lag and yet have a synchronous standby.
+  const source = facts.ring.present.find(
+    (one) =>
+      !areNeighbours(one.member, { location: lost }) &&
+      copyOf(one, facts)?.state === 'sync' &&
+      ticketIn(one.report, facts.ticket.ticket)?.keeper?.maxLagBytes !== undefined,
+  );
+  return source
+    ? `would fetch ${size} from ${source.address}`
+    : `asynchronous: would lose ${size} now`;
 }
 
 /** The cause may have to be repaired before a new copy. */

@@ -1,4 +1,4 @@
-/** Notices new failures of resources in the reports of all sites, so that they reach the history and the alerts. */
+/** Notices new failures of resources, and losses of commits, in the reports of all sites, so that they reach the history and the alerts. */
 import type { LogEvent } from '../../base/log-event.ts';
 import type { MemberReport, SiteTicketReport } from '../report/member-report.ts';
 
@@ -62,6 +62,20 @@ export function watchFailures(
       }),
     ),
   );
+  for (const { address: site, tickets } of reports)
+    for (const { ticket, keeper, warnings = [] } of tickets) {
+      const [key, lastEpochMs = 0] = [`${site} ${ticket}`, keeper?.lossEpochMs];
+      if (lastEpochMs < before.sinceEpochMs || before.logged.get(key)?.lastEpochMs === lastEpochMs)
+        continue;
+      logged.set(key, { count: 1, lastEpochMs, atEpochMs: epochMs });
+      for (const { message: why } of warnings.filter((one) => one.code === 'commits-lost'))
+        events.push({
+          level: 'warning',
+          event: 'commits-lost',
+          message: `${ticket}: at ${site}, ${why}`,
+          fields: { ticket, site, why },
+        });
+    }
   if (events.length === 0) return { watch: before, events };
   return { watch: { ...before, logged: new Map([...before.logged, ...logged]) }, events };
 }

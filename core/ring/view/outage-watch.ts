@@ -13,6 +13,7 @@ import { orNull } from '../report/or-null.ts';
 import { Outage, PastOutage } from '../report/outage.ts';
 import { isUp } from '../report/resource-report.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
+import { KEEPER_SILENT_MS } from '../report/with-keeper.ts';
 
 /** Stored whenever it changes, so that an outage outlasts a restart of the daemon. */
 export const ServiceRecord = Type.Object({
@@ -32,6 +33,8 @@ export interface WatchedService {
   readonly upEpochMs: number | null;
   /** Its site has not answered at some time since then. */
   readonly wasSilent: boolean;
+  /** Its keeper has not reported since then, so it may only have seemed to be up. */
+  readonly doubtEpochMs?: number | undefined;
 }
 
 export type OutageWatch = ReadonlyMap<string, WatchedService>;
@@ -132,6 +135,10 @@ function whileInDoubt(before: WatchedService, scene: Scene): WatchedService {
   return { ...before, record: { ...record, open } };
 }
 
+const isKeeperMissed = ({ obstacles, resources }: SiteTicketReport): boolean =>
+  obstacles.some(({ code }) => code === 'keeper-silent') &&
+  resources.every(({ servesWithoutKeeper }) => servesWithoutKeeper !== true);
+
 /** The record is written whenever it changes, so this time is rounded down. */
 const SEEN_STEP_MS = 60_000;
 
@@ -155,6 +162,9 @@ function whileUp(
     record,
     upEpochMs,
     wasSilent: false,
+    doubtEpochMs: isKeeperMissed(held)
+      ? (before?.doubtEpochMs ?? (before?.upEpochMs ?? upEpochMs) - KEEPER_SILENT_MS)
+      : undefined,
   });
   if (before === undefined) return watched({ ...now, past: null });
   const { record } = before;
@@ -212,7 +222,11 @@ function endedOutage(before: WatchedService, startEpochMs: number, scene: Scene)
 
 /** `isObserved`: a current report shows the service down. Otherwise it has been down at most since it was last seen up. */
 function outageSince(before: WatchedService, scene: Scene, isObserved: boolean): Outage {
-  const cause = causeOf(before, scene);
+  const { doubtEpochMs, record } = before;
+  const cause: Cause =
+    doubtEpochMs === undefined
+      ? causeOf(before, scene)
+      : { why: `the keeper at ${record.site} stopped reporting`, earliestEpochMs: doubtEpochMs };
   const { why, isPlanned = false, earliestEpochMs } = cause;
   const isExact =
     isObserved && !before.wasSilent && before.upEpochMs !== null && earliestEpochMs === undefined;

@@ -299,7 +299,7 @@ function withLocation(facts: VerdictFacts, found: Verdict): Verdict {
   if (obstacle === null)
     return {
       ...found,
-      text: `${head}${sites.join(' or ')} (${readyText({ ...facts, failover: outlook })})`,
+      text: `${head}${sites.join(' or ')} (${readyText({ ...facts, failover: outlook }, location)})`,
     };
   const word = obstacle.cause === 'unconfirmed' ? 'not confirmed' : 'NO FAILOVER';
   return {
@@ -310,7 +310,7 @@ function withLocation(facts: VerdictFacts, found: Verdict): Verdict {
 }
 
 /** Says "ready" only of sites that have confirmed it. */
-function readyText(facts: VerdictFacts): string {
+function readyText(facts: VerdictFacts, lostLocation?: string): string {
   const { ring, ticket, failover, holder } = facts;
   const next = ring.seen.filter(({ address }) => failover.sites.includes(address));
   if (next.some(cannotReport)) return 'reachable, but gives no reports';
@@ -325,7 +325,7 @@ function readyText(facts: VerdictFacts): string {
   const isUntried = next.every(
     ({ report }) => ticketIn(report, ticket.ticket)?.unaskedHandler !== undefined,
   );
-  const loss = dataLossText(next, facts);
+  const loss = dataLossText(next, facts, lostLocation);
   return `${isUntried ? 'if its handler succeeds' : 'ready'}${loss === '' ? '' : `, ${loss}`}`;
 }
 

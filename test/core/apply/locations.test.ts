@@ -36,7 +36,7 @@ tickets:
   expect(tickets[0].startAt).toBe(LYON);
   expect(paris.settings.values).toEqual({
     prefer: 'web north manual',
-    'failover-sites': `web ${LYON} north`,
+    'failover-sites': `web ${LYON} ${PARIS}`,
   });
   expect(paris.resources[0].parameters.values).toEqual({ x: 'north', y: 'north' });
   expect(lyon.resources[0].parameters.values).toEqual({ x: 'lyon', y: 'north' });
@@ -56,4 +56,11 @@ test('labels are added and removed without an interruption, with a warning of a 
   const hosts = [{ config }, { config }, { config }];
   expect(ringPlan(NORTH, hosts).steps).toEqual([]);
   expect(ringPlan(MEMBERS, hosts).steps).toMatchObject([{ action: { to: CONFIG } }]);
+});
+
+test('a location in prefer is refused while a site runs an earlier release', () => {
+  const text = `${NORTH}tickets: { web: {} }\nsettings: { prefer: web north manual }`;
+  const current = { knowsLocations: true };
+  expect(ringPlan(text, [current]).codes).toContain('release-differs');
+  expect(ringPlan(text, [current, current]).codes).not.toContain('release-differs');
 });

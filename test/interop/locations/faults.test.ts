@@ -85,6 +85,7 @@ for (const replication of ['everywhere', 'nearby'] as const)
   describeWith(needs, `four hosts with replication ${replication}`, () => {
     let lab: FourHosts;
     let primary: Name = paris[0];
+    let reportedLosses = 0;
     const excused = new Set<string>();
 
     beforeAll(async () => {
@@ -130,16 +131,22 @@ for (const replication of ['everywhere', 'nearby'] as const)
       expect(successorsOf(old)).toContain(primary);
 
       const mayLose = replication === 'nearby' && victimsOf === locationOf;
-      expect(findings.some(({ state }) => state === 'commits-lost')).toBe(mayLose);
       expect(locationFailover.loss?.maxBytes).toBe(replication === 'nearby' ? 64 << 20 : undefined);
       await lab.untilHealthy(primary, replication);
       const lost = (await lostCommits(hosts, primary)).filter(({ id }) => !excused.has(id));
       for (const { id } of lost) excused.add(id);
       expect(twoPrimariesMs(hosts.writes())).toBe(0);
+      const history = await hosts.say('arbitrator-node', 'geo booth history db --limit 9999');
+      const losses = [...history.matchAll(/commits\s+after\s+(\w+\/\w+)/g)];
+      const earlier = reportedLosses;
+      reportedLosses = losses.length;
+      expect(losses.length - earlier).toBe(Number(mayLose));
       if (!mayLose) return expect(lost).toEqual([]);
 
-      const history = await hosts.say(primary, 'geo booth history db');
-      const [, forkLsn] = [...history.matchAll(/commits\s+after\s+(\w+\/\w+)/g)].at(-1) ?? [];
+      expect(findings).toContainEqual(
+        expect.objectContaining({ state: 'commits-lost', member: addresses[primary] }),
+      );
+      const [, forkLsn] = losses.at(-1) ?? [];
       const lostBytes = await hosts.sql(primary, `select '${writtenLsn}'::pg_lsn - '${forkLsn}'`);
       expect(Number(lostBytes)).toBeLessThanOrEqual(locationFailover.loss.maxBytes);
       // A standby that is silent for 3 s is marked, so no older commit can be missing.

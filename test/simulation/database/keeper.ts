@@ -114,7 +114,6 @@ export function startKeeper(
       host: null,
       holdFor: step.holdFor,
     });
-    site.warnsOfLoss = step.report.warnings.some(({ code }) => code === 'commits-lost');
     link.publish(step.report, { ...step.note, poolers: site.poolers });
     if (keeper.isOutdated && wanted !== 'promote' && isIdle(step)) keeper.isAlive = false;
     onStep();

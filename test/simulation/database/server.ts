@@ -45,7 +45,7 @@ export interface DatabaseSite {
   readonly name: string;
   readonly address: string;
   readonly location?: string | undefined;
-  /** Its keeper has last reported that commits may be lost. */
+  /** Its last promotion has recorded that commits may be lost. */
   warnsOfLoss?: boolean;
   disk: DataDisk;
   process: ServerProcess | null;
@@ -335,6 +335,7 @@ function applyToProcess(
     [process.following, process.streamedMs] = [action.following, -Infinity];
   if (action.kind === 'checkpoint') process.checkpointTimeline = timelineAt(site.disk.last);
   if (action.kind === 'promote') {
+    site.warnsOfLoss = action.loss !== undefined;
     world.ledger.promote(site, site.disk);
     checkEarlyFollowers(world, site, action.timeline);
     site.disk = {

@@ -40,7 +40,7 @@ const rows = [
     'nearby-hides-a-loss',
     'a promotion without the last commits is not reported',
     `${DECIDE}/promotion.ts`,
-    'notePossibleLoss(round, data);',
+    'loss: possibleLoss(round, data),',
     '',
     'location-of-the-primary-is-lost',
   ],

@@ -205,8 +205,8 @@ export const witnessScenarios: readonly Scenario[] = [
         ...reloads('FBD', 'ABCDF', 20_000),
         cut('AE', 'BDF', 35_000, LONG_MS),
         cut('BDF', 'C', 80_000, 3 * LEASE_MS),
-        // The new site has never heard the holder, so it votes only for an operator (R26).
-        grant('B', 100_000),
+        // The new site has never heard the holder, so only force elects a site (R26). Nothing runs at A by then.
+        { ...grant('B', 100_000), isForced: true },
         kill('A', 128_000, 2500),
         ...reloads('AE', 'ABCDF', 300_000),
       ],

@@ -329,6 +329,7 @@ const rows: Readonly<Record<Trouble, Row>> = {
   ],
   'no-spare-member': [() => ({ members: { 3: silent(null) } }), null],
   'even-members': [() => ({ arbitrators: 0 }), null],
+  'location-fatal': [() => ({ locations: ['a', 'b', 'a'] }), null],
   'member-silent': [() => ({ members: { 3: silent(null) } }), '192.0.2.13'],
   'one-way': heardOf('one-way', { isDeaf: true }),
   'port-closed': heardOf('port-closed', { isClosed: true }),

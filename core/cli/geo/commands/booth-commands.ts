@@ -147,7 +147,7 @@ const memberCommands: readonly Command[] = [
     name: 'booth location set',
     takes: '<location> <member>...',
     does: 'name the members that can fail together, such as those of one data centre; a site then fails over to its neighbours first',
-    flags: [...ringFlags, '--state-dir', '--dry-run'],
+    flags: [...ringFlags, '--state-dir', '--dry-run', '--output-format'],
     example: 'booth location set paris 192.0.2.11 192.0.2.12',
     run: async (...call) =>
       (await import('../booth-conf/booth-location.ts')).changeLocation(...call),
@@ -156,7 +156,7 @@ const memberCommands: readonly Command[] = [
     name: 'booth location remove',
     takes: '<location>',
     does: 'remove a location from the configuration; its members stay in the ring',
-    flags: [...ringFlags, '--state-dir', '--dry-run'],
+    flags: [...ringFlags, '--state-dir', '--dry-run', '--output-format'],
     example: 'booth location remove paris',
     run: async (...call) =>
       (await import('../booth-conf/booth-location.ts')).changeLocation(...call),

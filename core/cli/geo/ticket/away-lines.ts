@@ -14,7 +14,7 @@ export interface AwayTicket {
   readonly failback: 'manual' | 'automatic';
 }
 
-/** Skips tickets that no site holds, and tickets that never return. */
+/** Skips tickets that no site holds, tickets that never return, and locations that do not exist. */
 export const awayTickets = (
   prefer: readonly TicketPreference[],
   tickets: readonly Pick<ListedTicket, 'ticket' | 'state' | 'leader'>[],
@@ -26,6 +26,7 @@ export const awayTickets = (
       site,
       ...sitesAt(config?.members ?? [], site).map(({ address }) => address.text),
     ];
+    if (isMemberName(site) && homes.length === 1) return [];
     const isAway =
       held?.state === 'granted' && !homes.some((one) => isSameAddressText(held.leader ?? '', one));
     return isAway && failback.kind !== 'never' ? [{ ticket, site, failback: failback.kind }] : [];

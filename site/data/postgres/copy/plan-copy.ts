@@ -2,6 +2,7 @@
 import { lstatSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sizeText } from '../../../../core/base/byte-size.ts';
+import { NEAR_BYTES } from '../decide/round.ts';
 import { connectToSite, using, type SiteLogin } from '../server/connection.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import {
@@ -113,16 +114,26 @@ export async function planCopy(wish: CopyWish): Promise<CopyPlan> {
   return plan;
 }
 
-/** pg_basebackup would write a tablespace that has another path there to that same path here. */
+const REPLAY_LAG =
+  'select pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn() where not pg_is_wal_replay_paused()';
+
+/**
+ * A copy ends where the replay of its source stands, and the primary may no longer have the WAL after that. pg_basebackup would write a
+ * tablespace that has another path there to that same path here.
+ */
 async function usableNeighbour(
   { server, neighbour }: CopyWish,
   tablespaces: readonly (readonly string[])[],
 ): Promise<string | undefined> {
   if (neighbour === undefined) return undefined;
-  const theirs = await using(connectToSite(server, neighbour), ({ rows }) =>
-    rows(TABLESPACES),
-  ).catch(() => null);
-  return JSON.stringify(theirs) === JSON.stringify(tablespaces) ? neighbour : undefined;
+  const isUsable = await using(connectToSite(server, neighbour), async ({ rows }) => {
+    const [[lag] = []] = await rows(REPLAY_LAG);
+    return (
+      Number(lag) <= NEAR_BYTES &&
+      JSON.stringify(await rows(TABLESPACES)) === JSON.stringify(tablespaces)
+    );
+  }).catch(() => false);
+  return isUsable ? neighbour : undefined;
 }
 
 async function fitted(layout: Layout, copy: readonly Need[]): Promise<CopyPlan> {

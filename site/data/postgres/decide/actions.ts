@@ -47,6 +47,8 @@ export type KeeperAction =
       readonly archivedTimeline: number;
       readonly archivedLsn: number;
       readonly isLossless?: boolean;
+      /** What may be lost, for the operator. */
+      readonly loss?: string | undefined;
     }
   | { readonly kind: 'wait-for'; readonly waiting: Waiting }
   | { readonly kind: 'take-settings'; readonly settings: SharedSettings }

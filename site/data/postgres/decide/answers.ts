@@ -21,7 +21,7 @@ const hasAnswered = ({ memory }: KeeperRound, { note }: Site): boolean =>
 
 /**
  * With `nearby`: the sites that may have commits that this one lacks. Each commit is at two current sites (`nearby.ts`), so a single
- * site cannot have one. An answer counts only if `isTrusted` accepts it.
+ * site cannot have one. Nor can any if this site has all WAL of the last primary. An answer counts only if `isTrusted` accepts it.
  */
 export function sitesInDoubt(
   round: KeeperRound,
@@ -29,15 +29,19 @@ export function sitesInDoubt(
 ): readonly Site[] {
   const { ring, data, setup, memory } = round;
   if (setup.isNearby !== true || ring === null || ring.isWaived || 'fault' in data) return [];
-  if (memory.promotion?.wasLastPrimary !== false) return [];
+  if (memory.promotion === null) return [];
+  const lastTimeline = Math.max(memory.promotion.generation, latestTimeline(data.wal).timeline);
   const hasNoMore = ({ note }: Site): boolean =>
     note?.wal !== undefined &&
     meetsFloor(note.wal, ring.floor) &&
     !(isLater(note.wal, data.wal) && includes(note.wal, data.wal));
-  const sites = ring.others.filter(
-    (site) => !site.isBehind && !(hasAnswered(round, site) && hasNoMore(site) && isTrusted(site)),
+  const current = ring.others.filter(({ isBehind }) => !isBehind);
+  const covered = current.filter(
+    (site) => hasAnswered(round, site) && hasNoMore(site) && isTrusted(site),
   );
-  return sites.length > 1 ? sites : [];
+  const ownTimelines = [data.ownTimeline, ...covered.map(({ note }) => note?.ownTimeline ?? 0)];
+  const sites = current.filter((site) => !covered.includes(site));
+  return sites.length > 1 && !ownTimelines.includes(lastTimeline) ? sites : [];
 }
 
 /** A site that has restarted may show a snapshot, so its answer does not make that of another site unnecessary. */
@@ -75,22 +79,9 @@ export function isWaitingForAnswers(round: KeeperRound): boolean {
   return true;
 }
 
-/** Call it when the promotion begins. */
-export function notePossibleLoss(round: KeeperRound, { wal }: Data): void {
+/** What a promotion would give up now; undefined: nothing. */
+export function possibleLoss(round: KeeperRound, { wal }: Data): string | undefined {
   const sites = sitesInDoubt(round).map(({ address }) => address);
-  if (sites.length === 0) return;
-  const message = `the server was promoted without ${sites.join(' and ')}, so commits after ${lsnText(wal.end)} on timeline ${String(latestTimeline(wal).timeline)} may be lost: up to about ${sizeText(round.setup.maxLagBytes ?? 0)} of WAL, and what the former primary accepted while it was cut off; when those sites return, they keep that WAL in PGDATA.geobooth/diverged-*`;
-  round.memory.loss = { sites, message };
-}
-
-/** The warning stays until one of those sites follows again. The daemon records it in the history. */
-export function findPossibleLoss({ memory, ring, warnings }: KeeperRound): void {
-  const { loss, promotion } = memory;
-  if (loss === null) return;
-  warnings.unshift({ code: 'commits-lost', message: loss.message });
-  if (ring === null || promotion !== null) return;
-  const sites = ring.others.filter(({ address }) => loss.sites.includes(address));
-  const hasReturned = ({ isAlive, isBehind, note }: Site): boolean =>
-    isAlive && !isBehind && note?.isStreaming === true;
-  if (sites.length === 0 || sites.some(hasReturned)) memory.loss = null;
+  if (sites.length === 0) return undefined;
+  return `the server was promoted without ${sites.join(' and ')}, so commits after ${lsnText(wal.end)} on timeline ${String(latestTimeline(wal).timeline)} may be lost: up to about ${sizeText(round.setup.maxLagBytes ?? 0)} of WAL, and what the former primary accepted while it was cut off; a rewind of those sites keeps that WAL in PGDATA.geobooth/diverged-*`;
 }

@@ -2,11 +2,15 @@
 import { offerIn } from './early-follow.ts';
 import { withDetails } from '../documents/details.ts';
 import type { KeeperNote } from '../documents/notes.ts';
-import type { DatabaseFacts, KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+import type {
+  DatabaseFacts,
+  KeeperReport,
+  KeeperSummary,
+} from '../../../../core/ring/member/keeper-report.ts';
 import type { ArchiveFacts } from './facts.ts';
 import { mustAskOthers } from './answers.ts';
 import { isAboutToStop } from './orders.ts';
-import { replicasOf } from './replication.ts';
+import { catchUpBytes, replicasOf } from './replication.ts';
 import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
 import { failoverSlotsOf } from './slots.ts';
 import { transferIn } from './wal-transfer.ts';
@@ -80,11 +84,14 @@ function walIn(round: KeeperRound): Pick<KeeperNote, 'wal' | 'answers'> {
   };
 }
 
-const recordsIn = ({ data }: KeeperRound): Pick<KeeperNote, 'losslessTimelines' | 'settings'> =>
+const recordsIn = ({
+  data,
+}: KeeperRound): Pick<KeeperNote, 'losslessTimelines' | 'ownTimeline' | 'settings'> =>
   'fault' in data
     ? {}
     : {
         losslessTimelines: [...(data.losslessTimelines ?? [])],
+        ownTimeline: data.ownTimeline,
         settings: data.settings?.offered ?? {},
       };
 
@@ -153,4 +160,15 @@ export function knownReplicas(round: KeeperRound): KeeperReport['replicas'] {
       ? 'rewinding'
       : null;
   return state === null ? [] : [{ site: ring.self.address, state, lagBytes: null }];
+}
+
+export function lagAndLossOf(
+  round: KeeperRound,
+): Pick<KeeperSummary, 'maxLagBytes' | 'lossEpochMs' | 'awaitsCatchUp'> {
+  const { setup, data } = round;
+  return {
+    ...(setup.maxLagBytes === null ? {} : { maxLagBytes: setup.maxLagBytes }),
+    ...('wal' in data && data.loss && { lossEpochMs: data.loss.epochMs }),
+    ...(catchUpBytes(round) > 0 && { awaitsCatchUp: true }),
+  };
 }

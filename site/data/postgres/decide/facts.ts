@@ -73,6 +73,8 @@ export interface Data {
   readonly ownTimeline: number;
   /** The last timelines that this site has begun with every acknowledged commit. */
   readonly losslessTimelines?: readonly number[];
+  /** A recent promotion here has gone ahead without sites that may have had later commits. */
+  readonly loss?: { readonly epochMs: number; readonly message: string } | undefined;
   /** It was shut down cleanly as a primary, and has not been a standby since. */
   readonly isCleanPrimary: boolean;
   /** In postgresql.auto.conf. */

@@ -1,11 +1,12 @@
 /** Decides whether the primary could commit now, whether a standby is ready, and whether a restart could help. */
 import { differingSettings, haveSameRules } from '../documents/notes.ts';
+import { sizeText } from '../../../../core/base/byte-size.ts';
 import { namesIn } from '../../../../core/ring/report/named-state.ts';
 import { actionTable } from './actions.ts';
 import type { Data, RunningServer, SessionFacts } from './facts.ts';
 import { findRepair, newCopyCommand } from './repair.ts';
 import { isAsynchronous } from './nearby.ts';
-import { awaitedSites } from './replication.ts';
+import { awaitedSites, catchUpBytes } from './replication.ts';
 import { commonLsn } from './primary.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 import { isResting } from './standby.ts';
@@ -26,7 +27,7 @@ export function outageOfPrimary(
 ): string | null {
   const { memory, diskSilentMs } = round;
   if (!server.isOpen) return 'it is recovering or shutting down';
-  const fault = outageOfVolumes(round);
+  const fault = outageOfVolumes(round) ?? outageOfCatchUp(round);
   if (fault !== null) return fault;
   const confirmed = confirmedLsnOf(round, server, data);
   const hasAdvanced = confirmed !== memory.confirmedLsn;
@@ -42,6 +43,13 @@ export function outageOfPrimary(
     cause !== null &&
     (!hasAdvanced || isStandbyMissing(server.session) || isReleasePending(server.session));
   return isBlocked && lastedMs(round, 'blocked') >= STALLED_MS ? cause : null;
+}
+
+function outageOfCatchUp(round: KeeperRound): string | null {
+  const bytes = catchUpBytes(round);
+  return bytes > 0 && lastedMs(round, 'catching-up') >= STALLED_MS
+    ? `commits wait until the standbys have received another ${sizeText(bytes)} of WAL, which a move would not speed up`
+    : null;
 }
 
 const confirmedLsnOf = (round: KeeperRound, { session }: RunningServer, data: Data): number =>

@@ -46,8 +46,8 @@ export const unmarked: StandbyMemory = {
 export interface Promotion {
   readonly question: string;
   readonly sinceMs: number;
-  /** No other site has reserved a timeline since this one was the primary. */
-  readonly wasLastPrimary: boolean;
+  /** The last timeline that was reserved before this attempt. */
+  readonly generation: number;
   /** When the server was last seen in its crash recovery. */
   readonly recoveredMs?: number;
   /** The last timeline in the archive, and the one that this site takes. */
@@ -73,6 +73,7 @@ export interface Repair {
 export type Condition =
   | 'primary'
   | 'blocked'
+  | 'catching-up'
   | 'closed'
   | 'blind'
   | 'unapplied'
@@ -108,8 +109,6 @@ export interface KeeperMemory {
   /** The token under which `promotion` and `standbys` are valid. */
   token: number | null;
   promotion: Promotion | null;
-  /** The last promotion went ahead without these sites, which may have had later commits. */
-  loss: { readonly sites: readonly string[]; readonly message: string } | null;
   standbys: Readonly<Record<string, StandbyMemory>>;
   /** What the primary has last decided to wait for. */
   waiting: Waiting | null;
@@ -166,7 +165,6 @@ export const newKeeperMemory: Readonly<KeeperMemory> = {
   isUnproven: true,
   token: null,
   promotion: null,
-  loss: null,
   standbys: {},
   waiting: null,
   confirmedLsn: 0,

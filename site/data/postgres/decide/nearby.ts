@@ -55,8 +55,8 @@ export const currentSites = (round: KeeperRound, { others }: RingRecord): readon
   others.filter(({ address, isBehind }) => !isBehind && !standbyAt(round, address).isMarked);
 
 /**
- * Lets commits pass the distant sites while a neighbour has them all. `lost`: the sites that need a mark. Returns a neighbour for which
- * a quorum must first confirm that it is current, because a promotion would not ask a site that is behind.
+ * Lets commits pass the distant sites while a neighbour has them all, and would answer before a promotion. `lost`: the sites that need a mark.
+ * Returns a neighbour for which a quorum must first confirm that it is current, because a promotion would not ask a site that is behind.
  */
 export function exemptDistantSites(
   round: KeeperRound,
@@ -66,7 +66,11 @@ export function exemptDistantSites(
 ): Site | undefined {
   const neighbours = currentSites(round, ring).filter(
     (site) =>
-      site.isNeighbour === true && !lost.includes(site) && hasAllCommits(round, site.address),
+      site.isNeighbour === true &&
+      site.isAlive &&
+      site.note !== null &&
+      !lost.includes(site) &&
+      hasAllCommits(round, site.address),
   );
   const isCovered = neighbours.some(({ address }) => standbyAt(round, address).isConfirmed);
   for (const { address, isNeighbour } of ring.others) {

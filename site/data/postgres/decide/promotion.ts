@@ -6,7 +6,7 @@
  * 3. A quorum confirms the marks that exist. New ones follow only when the server is open, because a promotion may fail.
  * 4. The standby is promoted. A primary that was stopped cleanly starts directly, because every recovery empties the unlogged tables.
  */
-import { isWaitingForAnswers, notePossibleLoss } from './answers.ts';
+import { isWaitingForAnswers, possibleLoss } from './answers.ts';
 import { floorText, floorToContinue, meetsFloor } from './data-floor.ts';
 import type { Data } from './facts.ts';
 import type { Promotion } from './memory.ts';
@@ -33,8 +33,7 @@ export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data):
   const promotion = (memory.promotion ??= {
     question: `${setup.run} ${String(nowMs)}`,
     sinceMs: nowMs,
-    wasLastPrimary:
-      data.ownTimeline >= Math.max(ring.generation, latestTimeline(data.wal).timeline),
+    generation: ring.generation,
   });
   round.isEager = true;
   hurryReplay(round);
@@ -53,13 +52,13 @@ export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data):
   awaitAllAgain(round, ring);
   const waiting = waitingOf(round, ring, timeline);
   if (isDirect) return void begin(round, { kind: 'start', waiting, slot: ring.self.slot });
-  notePossibleLoss(round, data);
   begin(round, {
     kind: 'promote',
     timeline,
     waiting,
     archivedTimeline: promotion.archivedTimeline ?? 0,
     archivedLsn: ring.floor?.archivedLsn ?? 0,
+    loss: possibleLoss(round, data),
     isLossless: isLosslessPromotion(round, ring),
   });
 }

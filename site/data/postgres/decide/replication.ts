@@ -270,6 +270,18 @@ function isEnforced(
   );
 }
 
+/** With `nearby`: how much WAL a connected standby has to confirm before commits that now wait for it can succeed. */
+export function catchUpBytes(round: KeeperRound): number {
+  const { ring, data } = round;
+  if (ring === null || 'fault' in data || round.server?.role !== 'primary') return 0;
+  const lacks = ring.others.flatMap((site) =>
+    sendersOf(round, site, latestTimeline(data.wal).timeline).map(
+      ({ flushLsn }) => (standbyAt(round, site.address).awaited?.fromLsn ?? 0) - flushLsn,
+    ),
+  );
+  return Math.max(0, ...lacks);
+}
+
 /** For status. */
 export function replicasOf(
   round: KeeperRound,

@@ -30,7 +30,8 @@ export function keepStandby(round: KeeperRound, data: Data): void {
   if (round.needsHigherLimits) return void begin(round, { kind: 'stop' });
   if (ring === null || isAheadOfMove(round, ring, data)) return;
   if (ring.holder === null || ring.holder === ring.self) return;
-  if (!isFollowing(round, ring, server)) {
+  // A receiver whose WAL is gone seems to stream for a moment in each attempt, so only the primary can show that the need has ended.
+  if (!isFollowing(round, ring, server) || memory.repair?.need) {
     const upstream = seekPrimary(round, ring, ring.holder);
     return upstream === null ? undefined : join(round, ring, data, upstream);
   }
@@ -76,6 +77,8 @@ function isFollowing(
 export function servesReads(round: KeeperRound): boolean {
   const { ring, server, setup } = round;
   if (ring === null || server?.isOpen !== true || !isFollowing(round, ring, server)) return false;
+  if (server.login !== null || round.obstacles.some(({ code }) => code === 'database-stalled'))
+    return false;
   return (replayLagOf(round) ?? Infinity) <= Math.max(NEAR_BYTES, setup.maxLagBytes ?? 0);
 }
 

@@ -5,9 +5,8 @@
 import type { KeeperNote } from '../documents/notes.ts';
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperAction } from './actions.ts';
-import { findPossibleLoss } from './answers.ts';
 import { archiveKeptFiles } from './archive.ts';
-import { databaseFactsOf, knownReplicas, noteOf, takeoverMsOf } from './describe.ts';
+import { databaseFactsOf, knownReplicas, lagAndLossOf, noteOf, takeoverMsOf } from './describe.ts';
 import type { Data, KeeperFacts, RunningServer } from './facts.ts';
 import {
   failureOfServer,
@@ -73,13 +72,14 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   const verdict = verdictOn(round);
   const { objection, refusal, isFinal } = verdict;
   if (objection !== null) round.obstacles.push(objection);
+  if ('wal' in facts.data && facts.data.loss)
+    round.warnings.push({ code: 'commits-lost', message: facts.data.loss.message });
   obeyOrders(round);
   helpOtherSites(round, objection);
   if (round.intent === 'stopped') return stoppedStep(round);
   const stall = keepServer(round, verdict);
   findTroubles(round);
   findHostTroubles(round);
-  findPossibleLoss(round);
   const report = reportOf(round, isFinal ? refusal : null, stall);
   return {
     memory,
@@ -283,7 +283,7 @@ function reportOf(round: KeeperRound, refusal: string | null, stall: string | nu
     summary: {
       database: databaseFactsOf(round),
       takeoverMs: takeoverMsOf(round),
-      ...(setup.maxLagBytes === null ? {} : { maxLagBytes: setup.maxLagBytes }),
+      ...lagAndLossOf(round),
       ...pendingClients(round),
       ...(refusal === null ? {} : { declines: true }),
       ...(preparation === undefined

@@ -80,12 +80,18 @@ export function withTransfer(
   };
 }
 
-/** Call it while the holder lacks WAL. True: that is likely to end sooner than a move of the ticket would. */
-export const isCatchingUp = (round: KeeperRound, source: WalSource | undefined): boolean =>
-  source !== undefined &&
-  'wal' in round.data &&
-  source.wal.end - round.data.wal.end <= 2 * NEAR_BYTES &&
-  lastedMs(round, 'outdated') < CATCH_UP_MS;
+/**
+ * Call it while the holder lacks WAL. True: that is likely to end sooner than a move of the ticket would. With `nearby`, the first commit
+ * at any other site would wait for the same WAL to arrive here, so the fetch may last as long as it advances (`progress.ts`).
+ */
+export function isCatchingUp(round: KeeperRound, source: WalSource | undefined): boolean {
+  const { data, setup } = round;
+  if (source === undefined || 'fault' in data) return false;
+  const leftBytes = source.wal.end - data.wal.end;
+  return setup.isNearby === true && round.intent === 'promote'
+    ? leftBytes <= 2 * Math.max(NEAR_BYTES, setup.maxLagBytes ?? 0)
+    : leftBytes <= 2 * NEAR_BYTES && lastedMs(round, 'outdated') < CATCH_UP_MS;
+}
 
 const isSameRequest = (one: WalRequest, other: WalRequest): boolean =>
   one.site === other.site && one.timeline === other.timeline && one.from === other.from;

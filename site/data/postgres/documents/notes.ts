@@ -71,6 +71,8 @@ export const KeeperNote = Type.Object({
   nextTimeline: Type.Optional(Type.Integer()),
   /** The last timelines that its site has begun with every acknowledged commit. */
   losslessTimelines: Type.Optional(Type.Array(Type.Integer())),
+  /** The last timeline on which its copy was the primary; 0: none. */
+  ownTimeline: Type.Optional(Type.Number()),
   /** It asks the other sites for their WAL. */
   question: Type.Optional(Type.String()),
   /** `wal` was read after this question had arrived. */

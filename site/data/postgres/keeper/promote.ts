@@ -20,6 +20,7 @@ import type { Data } from '../decide/facts.ts';
 import { latestTimeline, positionAt } from '../decide/wal.ts';
 import { setArchiveStatus, type Archive } from './archive.ts';
 import { noteLosslessTimeline } from '../server/lossless-timelines.ts';
+import { notePossibleLoss } from '../server/possible-loss.ts';
 import { isStartedWithSlot, noteOwnTimeline, waitingSettings } from './start-server.ts';
 import { historyFile, isHistory, segmentsIn, timelineOf, walFiles } from '../server/wal-files.ts';
 
@@ -66,6 +67,7 @@ export async function promoteServer(
   }
   const settings = waitingSettings(waiting, isStartedWithSlot(pid));
   asOwner(owner, () => {
+    if (action.loss !== undefined) notePossibleLoss(server, action.loss);
     noteOwnTimeline(server, data, timeline);
     storeSettings(server, settings);
   });

@@ -16,6 +16,7 @@ import { readSharedSettings } from './shared-settings.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
 import { NO_STANDBY } from '../decide/names.ts';
 import { isSameTimeline, latestTimeline } from '../decide/wal.ts';
+import { recentLossOf } from './possible-loss.ts';
 import { losslessTimelinesOf } from './lossless-timelines.ts';
 import { backupStart, scanWal, timelinesOf, type Timelines } from './wal-files.ts';
 
@@ -108,7 +109,8 @@ export function dataReader(server: Server): (question: DataQuestion) => Data {
         ({ timeline }) => timeline > Math.max(latestTimeline(wal).timeline, details.neededTimeline),
       ),
       newestTimeline: timelines.newest,
-      ownTimeline: Number(readAsOwner(server.owner, timelineFile(server))),
+      ownTimeline: Number(readAsOwner(server.owner, timelineFile(server))) || 0,
+      loss: recentLossOf(server),
       losslessTimelines: losslessTimelinesOf(server),
       settings: readSharedSettings(server),
       isCleanPrimary:

@@ -78,7 +78,7 @@ test('where tickets belong, and when they return', () => {
 });
 
 test.each([
-  ...['', 'db', 'db 10.0.0.1', 'db site-a never', 'db 10.0.0.1 always', 'db 10.0.0.1 never manual'],
+  ...['', 'db', 'db 10.0.0.1', 'db site.a never', 'db 10.0.0.1 always', 'db 10.0.0.1 never manual'],
   ...['db 10.0.0.1 after-stable', 'db 10.0.0.1 after-stable 0s', 'db 10.0.0.1 after-stable 31d'],
   ...['db 10.0.0.1 window 02:00', 'db 10.0.0.1 window 02:00-24:00', 'db 10.0.0.1 window 2:00-4:00'],
   ...['db 10.0.0.1 window 02:00-02:00', 'db 10.0.0.1 window 01:00-02:00 window 03:00-04:00'],
@@ -114,7 +114,7 @@ test('every health check counts', () => {
 });
 
 test.each([
-  ...['failover-sites = db', 'failover-sites = db site-a', 'failover-sites = db 10.0.0.1 10.0.0.1'],
+  ...['failover-sites = db', 'failover-sites = db site.a', 'failover-sites = db 10.0.0.1 10.0.0.1'],
   ...['health-check = /bin/true', 'health-check = 0 10 /bin/true', 'health-check = 1 0 /bin/true'],
   ...[
     'health-check = 1 10 true',

@@ -42,3 +42,17 @@ test('the first failure after a cleanup is an event', () => {
     ]),
   ).toEqual([9, 1]);
 });
+
+test('a possible loss of commits at any site is one event', () => {
+  const ticket = {
+    keeper: { lossEpochMs: 5000 },
+    warnings: [{ code: 'commits-lost', message: 'lost' }],
+  };
+  const reports = knowledgeOf({ members: { 2: { ticket } } }).reports.members.map(
+    ({ report }) => report,
+  );
+  const { watch, events } = watchFailures(newFailureWatch(1000), reports, 6000);
+  expect(events).toMatchObject([{ event: 'commits-lost', fields: { site: '192.0.2.12' } }]);
+  expect(watchFailures(watch, reports, 7000).events).toEqual([]);
+  expect(watchFailures(newFailureWatch(8000), reports, 9000).events).toEqual([]);
+});

@@ -58,6 +58,18 @@ test.each<[string, KnowledgePlan[], number, string, boolean]>([
     false,
   ],
   [
+    'a keeper that has long been silent',
+    [
+      at(1),
+      at(1, {}, { obstacles: [{ code: 'keeper-silent', message: '' }] }),
+      at(1, { state: 'stopping' }),
+      at(2, again),
+    ],
+    45_000,
+    'keeper',
+    false,
+  ],
+  [
     'a disabled resource',
     [at(1), at(1, { state: 'stopped', isSwitchedOff: true, wrong: 'is disabled' }), at(1, again)],
     10_000,

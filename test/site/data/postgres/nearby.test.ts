@@ -81,6 +81,8 @@ test.each([
   ['a distant site has another setting', { C: { note: { isNearby: undefined } } }, 'BC', ''],
   ['the neighbour is lost', { B: dead }, 'CD', 'B'],
   ['the neighbour lacks earlier commits', { B: lagging(8) }, 'BCD', ''],
+  ['the neighbour streams, but its keeper does not answer', { B: { note: null } }, 'BCD', ''],
+  ['the neighbour streams, but its daemon is silent', { B: { isAlive: false } }, 'BCD', ''],
   ['there are no labels', { B: { isNeighbour: false } }, 'BCD', ''],
 ])('the sites that commits wait for if %s', (_, sites, awaited, behind) => {
   expect(nearbyKeeper('primary')(sites)).toMatchObject({ awaited, behind });
@@ -114,6 +116,11 @@ test.each([
   ['one keeper hangs', { B: mute }, 'lossless'],
   ['only one site has later WAL', { B: later }, 'lossless'],
   ['the second lost site is behind', { B: dead, C: { ...dead, isBehind: true } }, 'lossless'],
+  [
+    'the last primary has answered',
+    { B: { note: { ownTimeline: 2 } }, C: dead, D: dead },
+    'lossless',
+  ],
   ['two sites are lost', { C: dead, D: dead }, 'lossy'],
   ['one is lost, and one has no data', { C: dead, D: { note: { wal: undefined } } }, 'lossy'],
   ['one is lost, and one has later WAL', { C: dead, D: later }, 'fetches'],
@@ -124,7 +131,7 @@ test.each([
   ],
   ['one is lost, and a keeper hangs', { C: dead, D: mute }, 'waits'],
 ])('a promotion if %s', (_, sites, expected) => {
-  const { promotion, note, report } = nearbyKeeper('promote')(sites, {
+  const { promotion, note } = nearbyKeeper('promote')(sites, {
     seconds: expected === 'waits' ? 60 : 2,
   });
   const outcome = promotion
@@ -135,7 +142,34 @@ test.each([
       ? 'fetches'
       : 'waits';
   expect(outcome).toBe(expected);
-  expect(report.warnings.some(({ code }) => code === 'commits-lost')).toBe(expected === 'lossy');
+  expect(promotion?.loss !== undefined).toBe(expected === 'lossy');
+});
+
+test('a fetch continues while it advances, and fails when it does not', () => {
+  const see = nearbyKeeper('promote');
+  const sites = { C: dead, D: { note: { wal: walUntil(END + 80) } } };
+  expect(see(sites, { seconds: 30 }).memory.failure).toBeNull();
+  const advanced = { seconds: 30, data: { wal: walUntil(END + 8) } };
+  expect(see(sites, advanced).memory.failure).toBeNull();
+  expect(see(sites, advanced).memory.failure).not.toBeNull();
+});
+
+test('commits that wait for distant sites to catch up are an outage that no move would end', () => {
+  const see = nearbyKeeper('primary');
+  const distant = { C: lagging(8), D: lagging(8) };
+  see(distant);
+  const { report } = see({ ...distant, B: dead }, { seconds: 12 });
+  expect(report).toMatchObject({
+    outage: expect.stringContaining('8 bytes'),
+    summary: { awaitsCatchUp: true },
+  });
+});
+
+test('a new keeper warns of a recent loss', () => {
+  const { warnings, report } = keeperWith('primary')({
+    data: { loss: { epochMs: 7, message: 'lost' } },
+  });
+  expect([warnings, report.summary.lossEpochMs]).toEqual([['commits-lost'], 7]);
 });
 
 test('the last primary has every commit, whoever is silent', () => {
@@ -159,6 +193,7 @@ test.each([
 test.each([
   [{}, true],
   [{ server: { isStreaming: false } }, undefined],
+  [{ server: { login: { kind: 'silent', forMs: 0, why: '' } } }, undefined],
   [{ server: { session: null } }, undefined],
   [{ session: { recordLsn: END - (17 << 20) } }, undefined],
 ])('whether a standby with %j serves reads', (scene, serves) => {

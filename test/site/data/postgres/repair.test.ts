@@ -126,3 +126,12 @@ test.each([
     isLossless,
   });
 });
+
+test('a receiver that seems to stream for a moment does not put the copy off', () => {
+  const see = keeperWith('standby');
+  const done = Array.from({ length: 10 }, () => [
+    ...see(withoutWal, 3).done,
+    ...see({ ...withoutWal, server: { isStreaming: true } }, 0.2).done,
+  ]);
+  expect(done.flat()).toContain('copy');
+});
