@@ -4,6 +4,7 @@
  */
 import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
 import type { ComingMove } from '../../../../core/ring/member/keeper-requests.ts';
+import { knownReplicas } from './describe.ts';
 import { holdClients } from './poolers.ts';
 import { hurryReplay } from './promotion.ts';
 import type { Site } from './ring-record.ts';
@@ -60,9 +61,21 @@ function prepareHome(round: KeeperRound, { id }: ComingMove, target: Site): Prog
     if (slots.length > 0) return busy(`copies the logical slots ${slots.join(', ')}`);
     if (target.note.checkpointFor !== id) return busy('waits for the checkpoint of the standby');
   }
-  return hasCheckpoint(round, `${id} again`)
-    ? holdClients(round, id)
-    : busy('writes a last checkpoint');
+  return lastStage(round, id);
+}
+
+const SENT_BYTES_MAX = NEAR_BYTES / 4;
+
+/** With `nearby`, commits do not keep the distant standbys close, and the shutdown would wait for all of them. */
+function lastStage(round: KeeperRound, id: string): Progress {
+  const purpose = `${id} again`;
+  const lags = knownReplicas(round).map(({ state, lagBytes }) =>
+    state === 'async' ? (lagBytes ?? 0) : 0,
+  );
+  const isLagging = round.setup.isNearby === true && Math.max(...lags) > SENT_BYTES_MAX;
+  if (isLagging && !round.memory.checkpoints.includes(purpose))
+    return busy('sends its WAL to the distant standbys');
+  return hasCheckpoint(round, purpose) ? holdClients(round, id) : busy('writes a last checkpoint');
 }
 
 function prepareTarget(round: KeeperRound, { id }: ComingMove, { note }: Site): Progress {

@@ -30,16 +30,41 @@ export function keepStandby(round: KeeperRound, data: Data): void {
   if (round.needsHigherLimits) return void begin(round, { kind: 'stop' });
   if (ring === null || isAheadOfMove(round, ring, data)) return;
   if (ring.holder === null || ring.holder === ring.self) return;
+  followHolder(round, ring, ring.holder, { server, data });
+}
+
+function followHolder(
+  round: KeeperRound,
+  ring: RingRecord,
+  holder: Site,
+  { server, data }: { readonly server: RunningServer; readonly data: Data },
+): void {
+  const { memory } = round;
+  if (isWithFormerHolder(round, ring, server))
+    return void begin(round, { kind: 'follow', following: null });
   // A receiver whose WAL is gone seems to stream for a moment in each attempt, so only the primary can show that the need has ended.
   if (!isFollowing(round, ring, server) || memory.repair?.need) {
-    const upstream = seekPrimary(round, ring, ring.holder);
+    const upstream = seekPrimary(round, ring, holder);
     return upstream === null ? undefined : join(round, ring, data, upstream);
   }
   [memory.followProblem, memory.repair] = [null, null];
   memory.failures = { ...memory.failures, 'ask-primary': undefined };
   if (data.wal.end >= (memory.leader?.lsn ?? Infinity)) memory.isUnproven = false;
-  keepSlotsOfStandby(round, ring.holder);
+  keepSlotsOfStandby(round, holder);
 }
+
+/** With `nearby`, a lost location that returns could still send WAL that the next primary lacks, and this site would need a rewind. */
+const isWithFormerHolder = (
+  { setup, memory: { leader } }: KeeperRound,
+  { self, holder, move }: RingRecord,
+  { following }: RunningServer,
+): boolean =>
+  setup.isNearby === true &&
+  move === null &&
+  holder?.note?.question !== undefined &&
+  leader !== null &&
+  leader.site !== holder.address &&
+  following?.name === standbyName(self, leader.timeline);
 
 /** After an interrupted rewind or copy, only a new copy helps. */
 export function replaceUnusableData(round: KeeperRound, { fault }: DataFault): void {

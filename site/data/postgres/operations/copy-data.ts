@@ -83,7 +83,7 @@ export function copySteps(
       : `keep the present data as ${pgdata}${suffix}`;
   return [
     {
-      what: `${first}copy the data from ${plan.neighbour ?? at}`,
+      what: `${first}copy the data from ${plan.neighbour === undefined ? '' : `${plan.neighbour}, or if that fails from `}${at}`,
       run: (signal) => {
         writePassword(server, secrets.keyring.current.password);
         return stageCopy(plan, { signal, onOutput });

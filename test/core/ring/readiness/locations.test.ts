@@ -35,7 +35,7 @@ test.each([
   ['the arbitrator is lost', { 5: lost() }, [2], [], 'no-quorum'],
   ['a distant site is lost', { 4: lost() }, [2], [], 'no-quorum'],
   ['the distant sites are behind', withCopies({ isBehind: true }), [2], [], 'no-site'],
-])('who follows the host and the location if %s', (_, members, ofHost, ofLocation, cause) => {
+])('who follows the host and the location if %s', (_, members, ...[ofHost, ofLocation, cause]) => {
   const { failover, locationFailover, verdict } = statusOf(members);
   expect(failover.sites).toEqual(ofHost.map(at));
   expect(locationFailover.sites).toEqual(ofLocation.map(at));
@@ -66,14 +66,12 @@ test.each([
   ['aab -', 'a'],
   ['aa ---', 'a'],
 ])('the layout "%s" does not survive the loss of "%s"', (layout, fatal) => {
-  const members = layout
-    .split(' ')
-    .flatMap((letters, index) =>
-      [...letters].map((one) => ({
-        role: index === 0 ? 'site' : 'arbitrator',
-        location: one === '-' ? undefined : one,
-      })),
-    );
+  const members = layout.split(' ').flatMap((letters, index) =>
+    [...letters].map((one) => ({
+      role: index === 0 ? 'site' : 'arbitrator',
+      location: one === '-' ? undefined : one,
+    })),
+  );
   expect(
     fatalLocations(members)
       .map((text) => /loss of (\w)/.exec(text)[1])

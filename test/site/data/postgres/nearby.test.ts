@@ -199,3 +199,30 @@ test.each([
 ])('whether a standby with %j serves reads', (scene, serves) => {
   expect(keeperWith('standby')(scene).report.servesReads).toBe(serves);
 });
+
+const setup = { ...factsOf('standby', {}, false).setup, maxLagBytes: 64 << 20, isNearby: true };
+
+test('a standby leaves the former holder when the next one asks for its WAL', () => {
+  const see = keeperWith('standby');
+  see({ facts: { setup } });
+  const asked = {
+    facts: { setup },
+    other: { address: 'C' },
+    note: { question: 'q' },
+    results: { 'ask-primary': {} },
+  };
+  expect(see(asked).actions).toContainEqual({ kind: 'follow', following: null });
+});
+
+test.each([
+  [1, 'done'],
+  [5, 'busy'],
+])('the preparation of a move while a standby lacks %d MB is %s', (megabytes, state) => {
+  const { report } = keeperWith('primary')({
+    facts: { setup },
+    ring: { move: { id: 'm', from: 'A', to: 'B' } },
+    note: { checkpointFor: 'm' },
+    data: { wal: walUntil(END + (megabytes << 20)) },
+  });
+  expect(report.summary.preparation.state).toBe(state);
+});
