@@ -28,9 +28,7 @@ export const PostgresOffer = Type.Object(
     isConfigInData: Type.Boolean({ description: 'postgresql.conf is in the data directory' }),
     keepWal: size,
     maxLag: Type.Optional(size),
-    isNearby: Type.Optional(
-      Type.Boolean({ description: 'that lag is allowed only in other locations' }),
-    ),
+    distantLag: Type.Optional({ ...size, description: 'the max-lag of `replication: nearby`' }),
   },
   { title: 'PostgresOffer' },
 );

@@ -71,14 +71,14 @@ export function layoutWarnings({ members, witness, locations }: WantedRing): rea
   return fatalLocations(located).map((text) => warning('location-fatal', text));
 }
 
-/** An earlier release ignores the labels, but would refuse such a `prefer`, and would take `nearby` for asynchronous replication. */
+/** An earlier release ignores the labels, but would refuse such a `prefer`, and would ignore `nearby`. */
 export const sitesTooOld = ({ members }: PlanInput): readonly Problem[] =>
   members.flatMap(({ label, hosts, wanted: { settings, databases } }) => {
     const isNeeded =
       (settings.values['prefer'] ?? '')
         .split('\n')
         .some((line) => isMemberName(readPreference(line)?.site ?? '')) ||
-      databases.some(({ parameters }) => parameters['replication'] === 'nearby');
+      databases.some(({ parameters }) => Boolean(parameters['distant_lag']));
     return isNeeded && hosts.some(({ knowsLocations }) => knowsLocations !== true)
       ? problem(
           'release-differs',

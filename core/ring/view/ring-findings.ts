@@ -128,6 +128,9 @@ function oddNumberAdvice(seen: readonly SeenMember[]): string {
   const voter = seen.find(({ member }) => member.role === 'arbitrator');
   const more = `it tolerates the loss of ${String(seen.length / 2)}`;
   if (voter === undefined) return `with 1 more arbitrator, or a witness, ${more}`;
+  // Without that vote, the loss of a location might no longer be survived.
+  if (seen.some(({ member }) => member.location !== undefined))
+    return `with 1 more member, ${more}`;
   const removal = isWitness(voter.member) ? 'witness remove' : `member remove ${voter.address}`;
   return `with 1 more ${isWitness(voter.member) ? 'site' : 'arbitrator'}, ${more}; it tolerates as much as now without ${voter.address}: geo booth ${removal}`;
 }

@@ -1,7 +1,4 @@
-/**
- * Provokes every trouble that `geo` can name, with the code that makes the real reports. A trouble without a row here
- * does not compile.
- */
+/** Provokes every trouble that `geo` can name, with the code that makes the real reports. A trouble without a row here fails. */
 import { expect, test, vi } from 'vitest';
 import { withRenewal } from '../../../core/ring/member/headroom.ts';
 import {

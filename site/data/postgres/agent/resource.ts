@@ -61,11 +61,13 @@ export function resourceOf(env: Environment): Resource {
   const size = (name: string, text: string): number =>
     bytesOfSize(text) ?? invalid(name, 'a size such as 64MB');
   const [pgdata, maxLag, port] = [path('pgdata'), given('max_lag'), Number(given('port') ?? 5432)];
-  const isNearby = (): boolean => {
-    const kind = given('replication') ?? 'everywhere';
-    if (kind === 'everywhere') return false;
-    if (kind !== 'nearby') return invalid('replication', 'everywhere or nearby');
-    return maxLag !== null || invalid('max_lag', 'a size such as 64MB if replication is nearby');
+  // `nearby` has a parameter of its own, so that an earlier release, which ignores it, waits for all standbys.
+  const lag = (): Pick<Resource, 'maxLagBytes' | 'isNearby'> => {
+    const distantLag = given('distant_lag');
+    if (distantLag === null)
+      return { maxLagBytes: maxLag === null ? null : size('max_lag', maxLag) };
+    if (maxLag !== null) invalid('max_lag', 'empty if distant_lag is set');
+    return { maxLagBytes: size('distant_lag', distantLag), isNearby: true };
   };
   const fields = {
     ...placeOf(env),
@@ -80,8 +82,7 @@ export function resourceOf(env: Environment): Resource {
         ? port
         : invalid('port', 'a number from 1 to 65535'),
     log: path('log', join(ownFolder({ pgdata }), 'server.log')),
-    maxLagBytes: maxLag === null ? null : size('max_lag', maxLag),
-    isNearby: isNearby(),
+    ...lag(),
     keepWalBytes: size('keep_wal', given('keep_wal') ?? '1GB'),
   };
   // A server of a release before 0.9.0 has no record until its keeper has been replaced, and must keep running meanwhile.

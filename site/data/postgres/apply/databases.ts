@@ -21,9 +21,9 @@ export const databaseResource: DataResource = {
   title: 'PostgreSQL',
   noun: 'database',
   // The paths of a database belong to its host.
-  comparedFacts: ({ max_lag: lag = '', keep_wal: wal = '', replication }) => ({
-    ...(replication === 'nearby' && { replication }),
-    'max-lag': lag,
+  comparedFacts: ({ max_lag: lag = '', distant_lag: distant = '', keep_wal: wal = '' }) => ({
+    replication: distant === '' ? '' : 'nearby',
+    'max-lag': lag || distant,
     'keep-wal': wal,
   }),
   plannedResource: ({ ticket, parameters }, isPacemaker) => {

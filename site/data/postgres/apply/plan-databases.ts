@@ -148,7 +148,7 @@ type Setup =
   | {
       readonly job: 'primary';
       readonly maxLag?: string;
-      readonly isNearby?: boolean;
+      readonly distantLag?: string;
       readonly access?: AccessWish;
     }
   | { readonly job: 'standby'; readonly replacesData: boolean; readonly waldir?: string };
@@ -183,7 +183,7 @@ function planPrimary(server: Server, plan: RingPlan): void {
     wanted: {
       line,
       access,
-      parameters: { max_lag: lag = '', replication },
+      parameters: { max_lag: lag = '', distant_lag: distantLag = '' },
     },
   } = server;
   if (found?.primaryFault)
@@ -196,7 +196,7 @@ function planPrimary(server: Server, plan: RingPlan): void {
     {
       job: 'primary',
       ...(lag === '' ? {} : { maxLag: lag }),
-      ...(replication === 'nearby' && { isNearby: true }),
+      ...(distantLag === '' ? {} : { distantLag }),
       ...(access && { access }),
     },
     'its server becomes the primary',

@@ -103,8 +103,7 @@ function readDatabase(
     waldir,
     node,
     parameters: {
-      max_lag: lag,
-      replication: readReplication(written, lag, path, scene),
+      ...readReplication(written, lag, path, scene),
       ...withoutEmpty({ keep_wal: wal }),
     },
     settings: valuesIn(written.settings ?? {}, (name) => [...path, 'settings', name], scene),
@@ -112,13 +111,13 @@ function readDatabase(
   };
 }
 
-/** The value of the agent's parameter, which is absent for the default. */
+/** The parameters of the agent. An empty one is removed. */
 function readReplication(
   { replication }: Static<typeof FileDatabase>,
   lag: string,
   path: Path,
   { refuse }: SiteScene,
-): string {
+): Record<'max_lag' | 'distant_lag', string> {
   if (replication === 'nearby' && lag === '')
     refuse(
       [...path, 'replication'],
@@ -129,7 +128,9 @@ function readReplication(
       [...path, 'replication'],
       'with everywhere, commits wait for all standbys, so remove max-lag',
     );
-  return replication === 'nearby' ? replication : '';
+  return replication === 'nearby'
+    ? { max_lag: '', distant_lag: lag }
+    : { max_lag: lag, distant_lag: '' };
 }
 
 function readAccess(
@@ -153,7 +154,7 @@ function exportDatabase(ticket: string, scene: Exporting): Fields {
     const fields = {
       pgdata: parameters['pgdata'],
       node: host?.node ?? undefined,
-      'max-lag': parameters['max_lag'],
+      'max-lag': parameters['distant_lag'] ?? parameters['max_lag'],
       'keep-wal': parameters['keep_wal'],
     };
     return [site.label, fields] as const;
@@ -165,9 +166,9 @@ function exportDatabase(ticket: string, scene: Exporting): Fields {
       .flatMap(({ hosts }) => hosts.flatMap(serversOf))
       .find((one) => one.ticket === ticket && one.isKnown) ?? {};
   return withoutBlanks({
-    replication: sites
-      .map((site) => databaseAt(site, ticket)?.parameters['replication'])
-      .find((one) => one === 'nearby'),
+    replication: sites.some((site) => databaseAt(site, ticket)?.parameters['distant_lag'])
+      ? 'nearby'
+      : undefined,
     ...withOverrides(servers),
     ...Object.fromEntries(accessKeys.map(([key, name]) => [key, access?.[name]])),
     settings: hideSecrets(

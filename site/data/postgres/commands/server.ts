@@ -24,8 +24,8 @@ export const postgresPrimary = postgresCommand(async (command) => {
     setUpPrimary(context, {
       ticket: command.ticket,
       pgdata: flags.get('--pgdata'),
-      maxLag: flags.get('--max-lag'),
-      isNearby: replication === undefined ? undefined : replication === 'nearby',
+      [replication === 'nearby' ? 'distantLag' : 'maxLag']: flags.get('--max-lag'),
+      isEverywhere: replication === 'everywhere',
       isRestored: flags.has('--restored'),
       isForced: flags.has('--force'),
       access: accessWishIn(flags),

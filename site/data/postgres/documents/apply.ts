@@ -47,7 +47,7 @@ export const DatabaseTask = Type.Union([
     job: Type.Literal('primary'),
     pgdata: given,
     maxLag: given,
-    isNearby: Type.Optional(Type.Boolean()),
+    distantLag: given,
     access: Type.Optional(AccessWish),
   }),
   Type.Object({ ...common, job: Type.Literal('secure'), access: AccessWish }),
@@ -72,11 +72,7 @@ export function wordsOf(task: DatabaseTask): string[] {
   const line = ['postgres', task.job, task.ticket];
   if ('pgdata' in task) line.push(...option('--pgdata', task.pgdata));
   if (task.job === 'primary' && task.maxLag !== undefined)
-    line.push(
-      ...(task.isNearby === true ? ['--replication', 'nearby'] : ['--async']),
-      '--max-lag',
-      task.maxLag,
-    );
+    line.push('--async', '--max-lag', task.maxLag);
   if (task.job === 'standby')
     line.push(...option('--waldir', task.waldir), ...(task.replacesData ? ['--replace-data'] : []));
   for (const [name, value] of Object.entries(task.job === 'config' ? task.changes : {}))

@@ -94,8 +94,9 @@ function offerOf({ resource, record }: OwnSecrets, keyring: Keyring): PostgresOf
     password: keyring.current.password,
     isConfigInData: dirname(config) === pgdata,
     keepWal: size(keepWalBytes),
-    ...(maxLagBytes === null ? {} : { maxLag: size(maxLagBytes) }),
-    ...(resource.isNearby === true && { isNearby: true }),
+    ...(maxLagBytes === null
+      ? {}
+      : { [resource.isNearby === true ? 'distantLag' : 'maxLag']: size(maxLagBytes) }),
   };
   return withSecrets(offer, keyring);
 }

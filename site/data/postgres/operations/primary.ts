@@ -55,8 +55,10 @@ const PROMOTED_MS = 30_000;
 export interface PrimaryOptions extends ServerChoice {
   /** Replicate asynchronously, with at most this lag, such as `64MB`. */
   readonly maxLag?: string | undefined;
-  /** That lag is allowed only to standbys in other locations. */
-  readonly isNearby?: boolean | undefined;
+  /** Instead: allow this lag only to the standbys in other locations. */
+  readonly distantLag?: string | undefined;
+  /** The operator has asked for neither of them, explicitly. */
+  readonly isEverywhere?: boolean;
   /** The operator declares that the data of this site counts, although the ring knows later commits. */
   readonly isRestored?: boolean;
   /** Accept a major version that geobooth does not know. */
@@ -69,7 +71,7 @@ export const setUpPrimary = (context: OperationContext, options: PrimaryOptions)
     primaryWork(database, options),
   );
 
-function checkLag({ maxLag }: PrimaryOptions): void {
+function checkLag({ distantLag, maxLag = distantLag }: PrimaryOptions): void {
   if (maxLag !== undefined && !bytesOfSize(maxLag))
     throw new PostgresFailure(`--max-lag: "${maxLag}" is not a size such as 64MB`);
 }
@@ -78,15 +80,12 @@ function checkLag({ maxLag }: PrimaryOptions): void {
 function refuseChanges(
   database: LocalDatabase,
   record: PostgresRecord,
-  { maxLag, isNearby }: PrimaryOptions,
+  { maxLag, distantLag, isEverywhere = false }: PrimaryOptions,
 ): void {
-  if (isNearby !== undefined && isNearby !== (record.offer.isNearby ?? false))
+  const isNamed = isEverywhere || (maxLag ?? distantLag) !== undefined;
+  if (isNamed && (maxLag !== record.offer.maxLag || distantLag !== record.offer.distantLag))
     throw new PostgresFailure(
-      `the server is set up already; to change its replication, run at each site: geo resource update ${resourceId(database)} replication=${isNearby ? 'nearby' : ''} max_lag=${maxLag ?? ''}`,
-    );
-  if (maxLag !== undefined && maxLag !== record.offer.maxLag)
-    throw new PostgresFailure(
-      `the server is set up already; to change the lag, run at each site: geo resource update ${resourceId(database)} max_lag=${maxLag}`,
+      `the server is set up already; to change the lag, run at each site: geo resource update ${resourceId(database)} max_lag=${maxLag ?? ''} distant_lag=${distantLag ?? ''}`,
     );
 }
 
@@ -133,7 +132,7 @@ async function primaryWork(database: LocalDatabase, options: PrimaryOptions): Pr
 async function setUpSteps(
   database: LocalDatabase,
   server: FoundServer,
-  { maxLag, isNearby = false, isForced = false, access: wish = {} }: PrimaryOptions,
+  { maxLag, distantLag, isForced = false, access: wish = {} }: PrimaryOptions,
 ): Promise<readonly HostStep[]> {
   const { context, ticket, record: left } = database;
   const { stateDir } = context.here();
@@ -144,11 +143,14 @@ async function setUpSteps(
   }));
   if (left !== null && postmasterOf(server) === null)
     return resumption.map((step) => ({ ...step, endsRound: true }));
-  await checkPrimary(server, maxLag === undefined || isNearby, isForced);
+  await checkPrimary(server, maxLag === undefined, isForced);
   const access = await firstAccess(database, server, wish);
   warnOfLostVariables(database, server);
   const secret = left === null ? await firstSecret(database) : secretIn(left.offer);
-  const offer = { ...(await offerOf(server, secret, maxLag)), ...(isNearby && { isNearby }) };
+  const offer = {
+    ...(await offerOf(server, secret, maxLag)),
+    ...(distantLag === undefined ? {} : { distantLag }),
+  };
   const record: PostgresRecord = {
     offer,
     pgdata: server.pgdata,

@@ -59,7 +59,7 @@ export async function createResource(
     log: logOf(server),
     keep_wal: offer.keepWal,
     ...(offer.maxLag === undefined ? {} : { max_lag: offer.maxLag }),
-    ...(offer.isNearby === true && { replication: 'nearby' }),
+    ...(offer.distantLag === undefined ? {} : { distant_lag: offer.distantLag }),
   };
   const meta = new Map([['clone-max', '1']]);
   const create = createTiedResource(

@@ -29,10 +29,7 @@ export async function stoppedServer(
     postmasterOf(server) !== null
   )
     return null;
-  const use = {
-    isSynchronous: offer.maxLag === undefined || offer.isNearby === true,
-    hasLogicalSlots: false,
-  };
+  const use = { isSynchronous: offer.maxLag === undefined, hasLogicalSlots: false };
   return {
     settings: knownSettings(server),
     obey: async (task) => {

@@ -117,10 +117,10 @@ async function compare(
   const [missing] = survey.isKnown ? withKept(wanted.settings, survey.settings).missing : [];
   if (missing !== undefined) throw new Error(nothingToKeep(missing).message);
   if (!survey.isKnown)
-    survey.primaryFault = await checkPrimary(
-      server,
-      wanted.parameters['max_lag'] === '' || wanted.parameters['replication'] === 'nearby',
-    ).then(() => null, reasonOf);
+    survey.primaryFault = await checkPrimary(server, wanted.parameters['max_lag'] === '').then(
+      () => null,
+      reasonOf,
+    );
   const values = changesIn(Object.entries(wanted.settings.values).map((pair) => pair.join('=')));
   const present = mapValues(Object.fromEntries(writtenSettings(server)), unquoted);
   survey.changes = filterValues(values, (value, name) => value !== (present[name] ?? null));

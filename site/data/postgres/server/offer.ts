@@ -16,9 +16,10 @@ export const findOffer: FindOffer = ({ ticket, stateDir, sealed, key, siteKeys =
       ofSite ??
       (newestIn(keyringIn(reported)).serial === 0 && reported.key === undefined ? reported : null)
     );
-  const { port, keepWal, maxLag, isNearby } = reported;
+  const { port, keepWal, maxLag, distantLag } = reported;
   const offer = { ...recorded, port, keepWal };
   delete offer.maxLag;
-  delete offer.isNearby;
-  return maxLag === undefined ? offer : { ...offer, maxLag, ...(isNearby && { isNearby }) };
+  delete offer.distantLag;
+  if (distantLag !== undefined) return { ...offer, distantLag };
+  return maxLag === undefined ? offer : { ...offer, maxLag };
 };
