@@ -24,7 +24,7 @@ const twoHosts = exampleFile('everywhere')
   .replaceAll(/^ {2}\w+-2: .*\n/gm, '')
   .replaceAll('-1', '');
 
-describeWith([...needs, 'haproxy'], 'the page on locations', () => {
+describeWith([...needs, 'clients'], 'the page on locations', () => {
   let lab: FourHosts;
   const type = async (title: string): Promise<string> => {
     let said = '';

@@ -2,7 +2,6 @@
 import { lstatSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sizeText } from '../../../../core/base/byte-size.ts';
-import { NEAR_BYTES } from '../decide/round.ts';
 import { connectToSite, using, type SiteLogin } from '../server/connection.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import {
@@ -114,6 +113,7 @@ export async function planCopy(wish: CopyWish): Promise<CopyPlan> {
   return plan;
 }
 
+const REPLAY_LAG_BYTES_MAX = 16 << 20;
 const REPLAY_LAG =
   'select pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn() where not pg_is_wal_replay_paused()';
 
@@ -129,7 +129,7 @@ async function usableNeighbour(
   const isUsable = await using(connectToSite(server, neighbour), async ({ rows }) => {
     const [[lag] = []] = await rows(REPLAY_LAG);
     return (
-      Number(lag) <= NEAR_BYTES &&
+      Number(lag) <= REPLAY_LAG_BYTES_MAX &&
       JSON.stringify(await rows(TABLESPACES)) === JSON.stringify(tablespaces)
     );
   }).catch(() => false);
