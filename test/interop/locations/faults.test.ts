@@ -151,7 +151,8 @@ for (const replication of ['everywhere', 'nearby'] as const)
       expect(Number(lostBytes)).toBeLessThanOrEqual(locationFailover.loss.maxBytes);
       // A standby that is silent for 3 s is marked, so no older commit can be missing.
       expect(lost.filter(({ endMs }) => endMs < struckMs - 3000)).toEqual([]);
-      for (const { id } of lost.slice(-1))
-        await hosts.say(old, `grep -rqaF ${id} /var/lib/postgresql/*/main.geobooth/diverged-*`);
+      // A row is in the WAL twice, with its index entry, so the header of a page cannot hide it.
+      const kept = 'zcat /var/lib/postgresql/*/main.geobooth/diverged-*/*.gz';
+      for (const { id } of lost.slice(-1)) await hosts.say(old, `${kept} | grep -caF ${id}`);
     });
   });

@@ -43,6 +43,14 @@ const counted = (
 ): Story => atAll((member) => [[series(name, member, ticket), during(Infinity, value, 0)]]);
 const withoutQuorum = (count: number): Story =>
   ringWith([series('findings', 'a', { state: 'without-quorum' }), during(2 * MIN, count, 0)]);
+const locationAtRisk = (spanS: number): Story =>
+  ringWith(
+    [series('ticket_level', 'a', { ...ticket, level: 'protected' }), () => 1],
+    [
+      series('ticket_survives_location', 'a', { ...ticket, location: 'paris' }),
+      during(spanS, 0, 1),
+    ],
+  );
 const bothHold = (spanS: number): Story =>
   ringWith([series('ticket_held', 'b', ticket), during(spanS, 1, 0)]);
 const spare = (spanS: number, count: number): Story =>
@@ -164,6 +172,10 @@ const cases: Readonly<Record<string, readonly Row[]>> = {
     ['unprotected for 6 min', level(6 * MIN, 'unprotected'), 1],
     ['unprotected for 4 min', level(4 * MIN, 'unprotected'), 0],
     ['a manual ticket', level(30 * MIN, 'unprotected', true), 0],
+  ],
+  LocationUnprotected: [
+    ['no distant site is ready for 16 min', locationAtRisk(16 * MIN), 1],
+    ['no distant site is ready for 14 min', locationAtRisk(14 * MIN), 0],
   ],
   CopyBehind: [
     ['behind for 6 min', behind(6 * MIN), 1],
