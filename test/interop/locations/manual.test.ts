@@ -29,7 +29,7 @@ describeWith([...needs, 'clients'], 'the page on locations', () => {
   const type = async (title: string): Promise<string> => {
     let said = '';
     for (const { host, command } of locationsSection(title))
-      said += await lab.hosts.say(hostOf[host], command);
+      said += await lab.hosts.say(hostOf[host], command.replace(/^sudo /, ''));
     return said.replaceAll(/\s+/g, ' ');
   };
   const startTime = () => lab.hosts.sql(first, 'select pg_postmaster_start_time()');
