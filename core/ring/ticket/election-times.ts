@@ -74,7 +74,7 @@ export function electionDueAt(state: TicketState, context: TicketContext): Insta
   const isIdle = context.stops?.isIdle === true || context.isYielding;
   if (plannedElection === null) return null;
   const { at, reason } = plannedElection;
-  if (lease !== null || reason === 'admin') return at;
+  if (lease !== null || reason === 'admin' || keepsServiceRunning(context)) return at;
   const turns = isIdle
     ? Math.max(1, config.failoverSites?.length ?? 1)
     : sitesAhead(state, context);
@@ -83,6 +83,10 @@ export function electionDueAt(state: TicketState, context: TicketContext): Insta
     turns * turnMs(config) + (isIdle ? config.expireMs : 0) + headStartMs(state, context),
   );
 }
+
+/** No other site can win then (R9), and each of their elections would start the wait of this site again. */
+const keepsServiceRunning = ({ stops }: TicketContext): boolean =>
+  stops?.cannotStop !== undefined && stops.stopping !== undefined;
 
 /** The sites in the location of the last holder, or of its successor. That site is among them. */
 function sitesNearHolder({ holder }: TicketState, { members }: TicketContext): readonly MemberId[] {

@@ -23,8 +23,9 @@ const D: RingMember = { ...B, id: (B.id + 100) as typeof B.id };
 const members = [A, B, D, C];
 
 /** How long after the last heartbeat of B this site, A, asks for votes; null: it does not within 10 leases. */
-function standsAfterMs(options: BenchOptions): number | null {
+function standsAfterMs(options: BenchOptions, stops = {}): number | null {
   const on = following({ members, ...options });
+  on.changeStops(stops);
   const sinceMs = on.nowMs();
   while (on.nowMs() - sinceMs < 10 * D_MS) {
     on.wait(100);
@@ -53,6 +54,13 @@ test.each([
   const spanMs = standsAfterMs(options) ?? Infinity;
   // The jitter differs by 1 s at most, and the clock of the test goes by 100 ms.
   expect(Math.abs(spanMs - atOnceMs - turns * TURN_MS)).toBeLessThanOrEqual(1100);
+});
+
+test('a site that cannot stop its running service waits for no other site, because none can win', () => {
+  const unmanaged = { isIdle: true, cannotStop: 'the cluster is in maintenance mode' };
+  const running = { ...unmanaged, stopping: { until: 0, failure: 'it is not managed' } };
+  expect(standsAfterMs({}, running)).toBeLessThanOrEqual(atOnceMs + 1100);
+  expect(standsAfterMs({}, unmanaged)).toBeGreaterThan(atOnceMs + D_MS);
 });
 
 test('a site that is left out, or whose health checks fail, does not stand by itself', () => {
