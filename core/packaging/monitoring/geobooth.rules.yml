@@ -70,15 +70,6 @@ groups:
           summary: 'A site holds a ticket without a quorum: {{ $labels.state }}'
           description: 'There is no failover, and a lost site that returns may start the service too. On {{ $labels.instance }}, "geo status" says how this ends.'
 
-      # TicketUnprotected covers a service that would not even survive the loss of its host.
-      - alert: LocationUnprotected
-        expr: geobooth_ticket_survives_location == 0 and on (ring, instance, ticket) geobooth_ticket_level{level="protected"}
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: 'Ticket {{ $labels.ticket }} would not survive the loss of {{ $labels.location }}'
-          description: 'A neighbour could take over, but no site in another location. On any member, "geo status {{ $labels.ticket }}" says why.'
-
       # A manual ticket is never protected, and releases before 0.1.0-third export no level. NoStandbySite watches those instead.
       - alert: TicketUnprotected
         expr: |
@@ -90,6 +81,15 @@ groups:
         annotations:
           summary: 'A failover of ticket {{ $labels.ticket }} would not work'
           description: 'Its service is up, but stays down if {{ $labels.instance }} fails: no other site is ready, too few members could vote, or failover is paused. On any member, "geo status {{ $labels.ticket }}" says which, and suggests a command.'
+
+      # TicketUnprotected covers a service that would not even survive the loss of its host.
+      - alert: LocationUnprotected
+        expr: geobooth_ticket_survives_location == 0 and on (ring, instance, ticket) geobooth_ticket_level{level="protected"}
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Ticket {{ $labels.ticket }} would not survive the loss of {{ $labels.location }}'
+          description: 'A neighbour could take over, but no site in another location. On any member, "geo status {{ $labels.ticket }}" says why.'
 
       # A standby that restarts is behind for a few seconds.
       - alert: CopyBehind
