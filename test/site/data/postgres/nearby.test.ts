@@ -172,7 +172,7 @@ test('a new keeper warns of a recent loss', () => {
   expect([warnings, report.summary.lossEpochMs]).toEqual([['commits-lost'], 7]);
 });
 
-test('the last primary has every commit, whoever is silent', () => {
+test('the last primary has every commit, even if other sites do not answer', () => {
   const { promotion } = nearbyKeeper('promote')({ C: dead, D: dead }, { data: { ownTimeline: 2 } });
   expect(promotion.isLossless).toBe(true);
 });
