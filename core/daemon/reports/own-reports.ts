@@ -93,6 +93,7 @@ const withAnswers = (report: MemberReport, members: ReportsDocument['members']):
       ...(isVoting ? { onlyVotes: true } : {}),
       isAnswering: latest.problem === null,
       ...(latest.udp === undefined ? {} : { udp: latest.udp }),
+      ...(latest.isUdpInDoubt === true ? { isUdpInDoubt: true } : {}),
       ...(failsOnlyOverTcp(latest) ? { isTcpBlocked: true } : {}),
       ...(latest.problem?.isAsking === true ? { isAsking: true } : {}),
     };

@@ -18,7 +18,7 @@ import type { Clock, Defer } from '../../ring/member/ports.ts';
 import { driftPpm, type ClockReading } from '../../ring/view/clock-drift.ts';
 import type { HeardReport } from '../../ring/report/heard-reports.ts';
 import { contactIn, type MemberReport } from '../../ring/report/member-report.ts';
-import type { UdpState } from '../../ring/report/udp-path.ts';
+import { newlyBlockedEnds } from '../../ring/readiness/paths.ts';
 import { KEY_REFUSED } from '../../ring/readiness/reachability.ts';
 import type { ChangeNotices } from '../change-notices.ts';
 import type { Askers } from '../history/follow-log.ts';
@@ -42,7 +42,10 @@ export interface PeerReports {
   readonly start: () => void;
 }
 
-export type LatestReport = Pick<HeardReport, 'report' | 'agoMs' | 'problem' | 'clock' | 'udp'>;
+export type LatestReport = Pick<
+  HeardReport,
+  'report' | 'agoMs' | 'problem' | 'clock' | 'udp' | 'isUdpInDoubt'
+>;
 
 export interface PeerReportsOptions {
   readonly member: Member;
@@ -124,6 +127,7 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
     const asking = question(options, of, before).then((next) => {
       heard.set(of.id, next);
       if (peer !== undefined && next.failed !== null) paths.checkNow(peer);
+      paths.suspect(newlyBlockedEnds(before.fresh?.report, next.fresh?.report));
       if (announced.has(of.id)) onNews();
       if (announced.get(of.id) === 'asked') announced.delete(of.id);
     });
@@ -167,7 +171,7 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
       const known = heardOf(peer.member);
       const why = canReport(peer) ? known.problem : (known.problem ?? noReport(peer));
       const found = why && reportedProblem(why, keepsAsking(options, peer, known));
-      return latestOf(known, epochMs, { problem: found, udp: paths.stateOf(peer) });
+      return { ...latestOf(known, epochMs, found), ...paths.stateOf(peer) };
     },
     isOutdated: ({ member: of }) => announced.has(of.id) && heardOf(of).failed === null,
     start: () =>
@@ -181,14 +185,13 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
 function latestOf(
   { fresh, wall, clock }: Heard,
   epochMs: number,
-  { problem: found, udp }: Pick<LatestReport, 'problem'> & { readonly udp: UdpState | undefined },
+  found: LatestReport['problem'],
 ): LatestReport {
   return {
     report: fresh?.report ?? null,
     agoMs: fresh === null ? null : Math.max(0, epochMs - fresh.answeredEpochMs),
     problem: found,
     clock: compareClocks(wall, clock),
-    ...(udp === undefined ? {} : { udp }),
   };
 }
 

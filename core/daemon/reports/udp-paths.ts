@@ -1,19 +1,21 @@
 /** Probes the UDP path to each member that answers probes, and keeps the results. */
 import type { MemberId } from '../../base/address.ts';
 import type { Instant } from '../../base/instant.ts';
+import type { Member } from '../../ring/member/model.ts';
 import type { Peer } from '../../ring/member/peer.ts';
 import type { Clock } from '../../ring/member/ports.ts';
+import type { HeardReport } from '../../ring/report/heard-reports.ts';
 import {
   afterPing,
   afterPong,
   afterTheirPing,
+  isPathInDoubt,
   needsSignOfLife,
   newUdpPath,
   PROBE_PERIOD_MS,
   udpStateOf,
   type OtherEvidence,
   type UdpPath,
-  type UdpState,
 } from '../../ring/report/udp-path.ts';
 import type { ProbeLine } from '../network/probe-line.ts';
 
@@ -22,7 +24,9 @@ export interface UdpPaths {
   readonly check: (peer: Peer) => void;
   /** Sends a probe now, to learn whether a member runs that has failed to answer over TCP. */
   readonly checkNow: (peer: Peer) => void;
-  readonly stateOf: (peer: Peer) => UdpState | undefined;
+  /** Probes these members now, and doubts each path until its answer arrives. */
+  readonly suspect: (addresses: readonly string[]) => void;
+  readonly stateOf: (peer: Peer) => Pick<HeardReport, 'udp' | 'isUdpInDoubt'>;
 }
 
 /** What the requests over TCP have shown about a member. */
@@ -33,6 +37,7 @@ export interface TcpEvidence extends OtherEvidence {
 }
 
 export interface UdpPathsOptions {
+  readonly member: Pick<Member, 'peers'>;
   readonly probes: ProbeLine;
   readonly clock: Clock;
   readonly heartbeatMs: () => number;
@@ -51,12 +56,15 @@ export function udpPaths(options: UdpPathsOptions): UdpPaths {
   });
   const pathTo = ({ member }: Peer): UdpPath =>
     paths.get(member.id) ?? newUdpPath(clock.now(), clock.epochMs());
-  const stateOf: UdpPaths['stateOf'] = (peer) =>
-    udpStateOf(pathTo(peer), clock.now(), evidenceOf(peer).failed);
+  const stateOf: UdpPaths['stateOf'] = (peer) => {
+    const udp = udpStateOf(pathTo(peer), clock.now(), evidenceOf(peer).failed);
+    return { ...(udp && { udp }), ...(isPathInDoubt(pathTo(peer)) && { isUdpInDoubt: true }) };
+  };
   const keep = (peer: Peer, path: UdpPath): void => {
     const before = stateOf(peer);
     paths.set(peer.member.id, path);
-    if (stateOf(peer) !== before) options.onChange();
+    const { udp, isUdpInDoubt } = stateOf(peer);
+    if (udp !== before.udp || isUdpInDoubt !== before.isUdpInDoubt) options.onChange();
   };
   const ping = (peer: Peer): void => {
     const evidence = evidenceOf(peer);
@@ -76,9 +84,17 @@ export function udpPaths(options: UdpPathsOptions): UdpPaths {
         : afterTheirPing(pathTo(peer), clock.now()),
     ),
   );
+  const checkNow = (peer: Peer): void => (pathTo(peer).unanswered === 0 ? ping(peer) : undefined);
   return {
     stateOf,
     check: (peer) => (pathTo(peer).nextAt <= clock.now() ? ping(peer) : undefined),
-    checkNow: (peer) => (pathTo(peer).unanswered === 0 ? ping(peer) : undefined),
+    checkNow,
+    suspect: (addresses) => {
+      for (const [id, peer] of options.member.peers) {
+        if (!paths.has(id) || !addresses.includes(peer.member.address.text)) continue;
+        keep(peer, { ...pathTo(peer), isSuspect: true });
+        checkNow(peer);
+      }
+    },
   };
 }

@@ -17,13 +17,13 @@ export function missingVotes(
   if (to.kind === 'silent' || from.kind === 'silent') return [];
   const members = [{ address: order.from, seen: from }, ...others];
   // Each end of a path probes it by itself, so one may know of a block seconds before the other.
-  const isBlocked = ({ address, seen }: Seen['others'][number]): boolean =>
-    seen.udpBlockedTo?.includes(order.to) === true || to.udpBlockedTo?.includes(address) === true;
+  const missesProbes = ({ address, seen }: Seen['others'][number]): boolean =>
+    seen.udpFailsTo?.includes(order.to) === true || to.udpFailsTo?.includes(address) === true;
   const whyNot = (one: Seen['others'][number]): string | null => {
     if (!canVote(one.seen)) return absenceOf(one.seen);
     if (one.seen.outsiders?.includes(order.to) === true)
       return 'a change of members has to end first';
-    return isBlocked(one) ? `UDP packets do not pass between it and ${order.to}` : null;
+    return missesProbes(one) ? `UDP probes between it and ${order.to} get no answer` : null;
   };
   const absent = members.flatMap((one) => {
     const why = whyNot(one);

@@ -87,6 +87,14 @@ export function udpBlockText({ member: { address, member }, others, direction }:
 export const udpBlockedIn = ({ heard }: MemberReport): readonly string[] =>
   heard.filter(({ udp }) => isBlocked(udp)).map(({ address }) => address);
 
+/** The members at both ends of the paths that only the later of two reports of a member calls blocked. */
+export function newlyBlockedEnds(earlier?: MemberReport, later?: MemberReport): readonly string[] {
+  if (later === undefined) return [];
+  const known = earlier === undefined ? [] : udpBlockedIn(earlier);
+  const added = udpBlockedIn(later).filter((one) => !known.includes(one));
+  return added.length === 0 ? [] : [later.address, ...added];
+}
+
 /** The members whose votes a site lacks for a quorum because UDP is blocked; empty: it could get a quorum. */
 export function votersBlockedIn(report: MemberReport): readonly string[] {
   const blocked = udpBlockedIn(report);

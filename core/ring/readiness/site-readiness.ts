@@ -18,8 +18,8 @@ import { isOnlyPartOf, untiedHere } from './tied-resources.ts';
 
 /** What is known about a ticket at one member. */
 export type SiteObservation = TicketAtMember & {
-  /** The members whose UDP path it has found blocked; absent: none. */
-  readonly udpBlockedTo?: readonly string[];
+  /** The members whose UDP path it has found blocked, or doubts; absent: none. */
+  readonly udpFailsTo?: readonly string[];
   /** The members that get no vote from it because of a change of members (R18); absent: none. */
   readonly outsiders?: readonly string[];
 };
@@ -183,13 +183,14 @@ export function observationIn(
   name: string,
   epochMs = Infinity,
 ): SiteObservation {
-  const udpBlockedTo = udpBlockedIn(report);
+  const doubted = report.heard.filter(({ isUdpInDoubt }) => isUdpInDoubt === true);
+  const udpFailsTo = [...udpBlockedIn(report), ...doubted.map(({ address }) => address)];
   const outsiders = report.heard.flatMap(({ address, isOutsider }) =>
     isOutsider === true ? address : [],
   );
   return {
     ...ticketAtMember(report, name, epochMs),
-    ...(udpBlockedTo.length === 0 ? {} : { udpBlockedTo }),
+    ...(udpFailsTo.length === 0 ? {} : { udpFailsTo }),
     ...(outsiders.length === 0 ? {} : { outsiders }),
   };
 }

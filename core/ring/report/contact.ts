@@ -7,6 +7,11 @@ export const isAsking = Type.Boolean({
   description: 'true: it gives no report, but keeps requesting that of this member, so it runs',
 });
 
+export const isUdpInDoubt = Type.Boolean({
+  description:
+    'true: it has answered no probe since one was lost, or since another of its paths was found blocked',
+});
+
 export const Contact = Type.Object({
   address: Type.String({ maxLength: 1000 }),
   agoMs: orNull(Type.Number({ minimum: 0 })),
@@ -16,6 +21,7 @@ export const Contact = Type.Object({
   ),
   isAsking: Type.Optional(isAsking),
   udp: Type.Optional(UdpState),
+  isUdpInDoubt: Type.Optional(isUdpInDoubt),
   isTcpBlocked: Type.Optional(
     Type.Boolean({
       description: 'true: it answers probes over UDP, but no connection to it can be made',

@@ -4,7 +4,7 @@ import type { Static } from 'typebox';
 import { SkippedSites } from './applied-file.ts';
 import { clusterKind, memberName, MemberReport } from './member-report.ts';
 import { orNull } from './or-null.ts';
-import { isAsking } from './contact.ts';
+import { isAsking, isUdpInDoubt } from './contact.ts';
 import { UdpState } from './udp-path.ts';
 
 const text = Type.String({ maxLength: 1000 });
@@ -61,6 +61,7 @@ const HeardReport = Type.Object({
   ),
   clock: ClockDocument,
   udp: Type.Optional(UdpState),
+  isUdpInDoubt: Type.Optional(isUdpInDoubt),
   remembered: Type.Optional(Remembered),
 });
 export type HeardReport = Static<typeof HeardReport>;

@@ -13,7 +13,7 @@ export const essenceOf = (report: MemberReport): string =>
     report.ringSettings,
     report.membersChange?.to,
     codesOf(report.shortcomings),
-    report.heard.map(({ udp, isTcpBlocked }) => [udp, isTcpBlocked]),
+    report.heard.map(({ udp, isUdpInDoubt, isTcpBlocked }) => [udp, isUdpInDoubt, isTcpBlocked]),
     report.moves?.map(({ ticket, to }) => [ticket, to]),
     Object.values(report.takeovers ?? {}).map(({ wouldVote, holder, stopping }) => [
       wouldVote,

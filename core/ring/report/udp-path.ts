@@ -31,6 +31,8 @@ export interface UdpPath {
   readonly heardAt: Instant | null;
   /** That was after our last probe, so it is a sign of life too. */
   readonly isHeardSince: boolean;
+  /** Since the last answer, another path of the member was found blocked. One firewall rule often blocks several. */
+  readonly isSuspect: boolean;
 }
 
 /** With 5 % loss in each direction, a working path is called blocked in one of 100,000 tests. */
@@ -48,6 +50,7 @@ export const newUdpPath = (now: Instant, nonce: number): UdpPath => ({
   answers: null,
   heardAt: null,
   isHeardSince: false,
+  isSuspect: false,
 });
 
 export interface OtherEvidence {
@@ -87,6 +90,10 @@ export function afterPing(
 /** Whether a request over TCP would help to decide why the probes get no answer. */
 export const needsSignOfLife = ({ unanswered, lost }: UdpPath): boolean =>
   unanswered > 1 && lost < LOST_MAX;
+
+/** The last answer no longer shows that the path works, although it may be too early to call it blocked. */
+export const isPathInDoubt = ({ unanswered, isSuspect }: UdpPath): boolean =>
+  unanswered > 1 || isSuspect;
 
 export function afterPong(
   path: UdpPath,

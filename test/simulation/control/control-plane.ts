@@ -40,7 +40,10 @@ export const reportsOf = (running: RunningMember) => planes.get(running)?.report
 type Automate = Extract<MoveAct, { kind: 'automate' }>;
 
 /** Reports cost time, so they are requested regularly only from the first act `automate` on. */
-export function runControlPlanes(ring: Ring): ControlPlanes {
+export function runControlPlanes(
+  ring: Ring,
+  dropsProbes = (_host: string): boolean => false,
+): ControlPlanes {
   const dialOf = createConnections(ring);
   const addressOf = (name: string): string => hostOf(ring, name).member.address.text;
   let [automated, isWatching]: [readonly Automate[], boolean] = [[], false];
@@ -84,7 +87,7 @@ export function runControlPlanes(ring: Ring): ControlPlanes {
       datagrams: {
         send: (to, bytes) => {
           const other = [...ring.hosts.values()].find((one) => one.member.id === to.id);
-          if (other === undefined) return;
+          if (other === undefined || [host.name, other.name].some(dropsProbes)) return;
           ring.links.carry(host.name, other.name, () => {
             if (other.running !== null && !other.isSuspended)
               planes.get(other.running)?.probes.receive(bytes);

@@ -56,13 +56,13 @@ describe('a move to a site that cannot get the ticket yet', () => {
 
   test('waits if a voter has found UDP blocked before the target has', () => {
     const ring = new PlayedRing();
-    const voter = (...udpBlockedTo: string[]) =>
-      ({ address: 'C', seen: { kind: 'mute', reason: 'it only votes', udpBlockedTo } }) as const;
+    const voter = (...udpFailsTo: string[]) =>
+      ({ address: 'C', seen: { kind: 'mute', reason: 'it only votes', udpFailsTo } }) as const;
     ring.quorum = 3;
     ring.others = [voter('B')];
     stepFor(ring, 5000);
     expect(ring.asked).toEqual([]);
-    expect(ring.state.steps.at(-1)?.message).toContain('C: UDP packets do not pass');
+    expect(ring.state.steps.at(-1)?.message).toContain('C: UDP');
     ring.others = [voter('D')];
     expectEnd(ring, 'succeeded', 'to');
   });
