@@ -39,6 +39,7 @@ export const codes = {
     'config-members-too-many': 'At most 16 sites and arbitrators are allowed.',
     'config-location-invalid': 'A location line has no valid name or no member, or a member is in two locations.',
     'config-location-stray': 'A location line names an address that is not a member.',
+    'location-missing': 'The ring file has `replication: nearby`, but no two sites share a location.',
     'location-fatal': 'One location has all sites or at least half of the votes, so its loss would stop all automatic tickets.',
     'config-members-even': 'The number of members is even: if the ring splits into two halves, neither has a majority.',
     'config-members-no-site': 'There are only arbitrators, so no member can hold a ticket.',

@@ -2,7 +2,7 @@
  * The web page in a real browser, on a real ring: what happens shows at once in every tab, and a ticket moves by the
  * buttons of the page. It asks nobody but its member, and axe finds nothing in either theme.
  */
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import axe from 'axe-core';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
@@ -14,7 +14,7 @@ import { waitUntil } from '../support/wait-until.ts';
 import { linkOf, openBrowser, openPage } from './browser.ts';
 import { startDeadManRing, type DeadManRing } from './dead-man-ring.ts';
 import { API_PORT } from './http-client.ts';
-import { TICKET } from './member-process.ts';
+import { makeRing, TICKET } from './member-process.ts';
 
 const NETWORK = '127.0.235';
 const PROXY_PORT = 19_443;
@@ -181,6 +181,30 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
       .first()
       .getByText(`revoked at ${address(1)}`)
       .waitFor(LONG);
+  });
+
+  test('the members are grouped by location', async () => {
+    const located = await makeRing({
+      name: 'page-locations',
+      network: '127.0.247',
+      sites: 3,
+      arbitrators: 0,
+    });
+    const [one, two, three] = located.addresses;
+    appendFileSync(located.config, `#geobooth: location = paris ${one} ${three}\n`);
+    const own = await browser.newContext({ ignoreHTTPSErrors: true });
+    try {
+      await located.startAll();
+      const tab = await openPage(own, await linkOf(located.stateDirOf(1)));
+      await expect
+        .poll(() => tab.locator('.map h3, .map li').allTextContents())
+        .toEqual(
+          ['paris', one, three, 'elsewhere', two].map((text) => expect.stringContaining(text)),
+        );
+    } finally {
+      await own.close();
+      await located.close();
+    }
   });
 
   test('behind nginx as in the manual, under a path of its own', async () => {

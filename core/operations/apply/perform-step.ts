@@ -44,7 +44,15 @@ const COVERED: ReadonlySet<string> = new Set([
   'restart-pending',
   'host-unknown',
   'config-members-even',
+  'location-fatal',
 ]);
+
+/** booth.conf changes before the settings that name its tickets and locations. The file has been checked as a whole. */
+const isSetLater = (code: string, { members }: Round['file']): boolean =>
+  members.every(
+    ({ role, site }) =>
+      role !== 'site' || Object.keys(site.settings.values).some((key) => code === `${key}-stray`),
+  );
 
 export async function performStep(
   round: Round,
@@ -54,7 +62,10 @@ export async function performStep(
   const problems = await problemsOf(round, action, signal);
   return foundAt(
     '',
-    problems.filter(({ severity, code }) => severity === 'error' || !COVERED.has(code)),
+    problems.filter(
+      ({ severity, code }) =>
+        severity === 'error' || !(COVERED.has(code) || isSetLater(code, round.file)),
+    ),
   );
 }
 

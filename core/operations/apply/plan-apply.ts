@@ -3,7 +3,7 @@ import type { WithKinds } from '../../apply/data-kind.ts';
 import type { WantedRing } from '../../apply/file/wanted-ring.ts';
 import { differenceAbout, partOf } from '../../apply/parts.ts';
 import { planConfig } from '../../apply/ring/plan-config.ts';
-import type { ListedMember } from '../../apply/ring/plan-members.ts';
+import { planMembers, type ListedMember } from '../../apply/ring/plan-members.ts';
 import { planRing } from '../../apply/ring/plan-ring.ts';
 import {
   configLines,
@@ -55,8 +55,8 @@ export function planApply(survey: ApplySurvey): ApplyPlan {
   const plan = planFor(survey);
   const changes = plan.differences.filter(({ state }) => state !== 'unlisted');
   return {
-    ...plan,
     summary: changes.length === 0 ? plan.steps.map(({ what }) => what) : changes.map(summaryOf),
+    ...plan,
     tickets: changes.flatMap(({ ticket }) => ticket ?? []),
   };
 }
@@ -78,16 +78,27 @@ function planFor(survey: ApplySurvey): ApplyPlan {
     case 'untrusted':
       return planMissingTrust(survey);
     case 'unjoined':
-      return { ...emptyPlan(), differences: survey.unjoined.map(mustJoin) };
+      return { ...emptyPlan(), differences: survey.unjoined.map(mustJoin), summary: [] };
     case 'running': {
       const plan = planRing(survey.input);
       const problems = [...survey.problems, ...plan.problems];
+      if (awaitsMembers(survey.input)) return { ...planNextMember(survey.input), problems };
       // Do not suggest --force for a run that would be refused with it too.
       const isRefused = hasErrors(problems.filter(({ override }) => override === undefined));
       const consent = survey.input.isForced || isRefused ? [] : missingConsent(plan.interruptions);
       return { ...plan, problems: [...problems, ...consent] };
     }
   }
+}
+
+const awaitsMembers = ({ file, members }: PlanInput): boolean =>
+  file.members.some(({ address }) => members.every((one) => one.address !== address));
+
+/** The run ends with the invitation of a further member, so it does not reach the rest of the file. */
+function planNextMember(input: PlanInput): RingPlan {
+  const plan = emptyPlan();
+  planMembers({ ...input, file: { ...input.file, witness: null } }, plan);
+  return plan;
 }
 
 const NAMED_MAX = 5;

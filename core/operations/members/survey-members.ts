@@ -11,6 +11,7 @@ import { lookUpNames, lookUpOrRemember, withUnreachable } from '../../client/her
 import { editMember, memberAddresses, type MemberEdit } from '../../ring/config/edit/member.ts';
 import type { RingConfig } from '../../ring/config/model.ts';
 import { hostsAmong, isWitnessAddress } from '../../ring/config/witness-address.ts';
+import { fatalLocations } from '../../ring/readiness/location-outlook.ts';
 import { ownBase, replacementOf } from '../config/config-operation.ts';
 import type { SurveyedHost } from '../config/plan-config.ts';
 import { configSender } from '../config/send-config.ts';
@@ -81,7 +82,11 @@ export async function surveyMembers(
     knowledge: { config, ring: seen.value, reports: reports.value },
     silent: silent.flat(),
     nodes: atNodes,
-    findings: [...edited.value.warnings, ...missed.map(missedNode)],
+    findings: [
+      ...edited.value.warnings,
+      ...fatalLocations(after.members).map((text) => warning('location-fatal', text)),
+      ...missed.map(missedNode),
+    ],
   });
 }
 

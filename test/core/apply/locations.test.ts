@@ -1,5 +1,16 @@
 import { expect, test } from 'vitest';
-import { CONFIG, LYON, MEMBERS, PARIS, read, ringPlan, wanted } from './described.ts';
+import { planApply } from '../../../core/operations/apply/plan-apply.ts';
+import {
+  CONFIG,
+  factsFor,
+  LYON,
+  MEMBERS,
+  PARIS,
+  read,
+  ringPlan,
+  surveyed,
+  wanted,
+} from './described.ts';
 
 const NORTH = `${MEMBERS}locations: { north: [lyon, paris] }\n`;
 const database = (fields: string) => `tickets: { db: { postgres: { ${fields} } } }`;
@@ -63,4 +74,26 @@ test('a location in prefer is refused while a site runs an earlier release', () 
   const current = { knowsLocations: true };
   expect(ringPlan(text, [current]).codes).toContain('release-differs');
   expect(ringPlan(text, [current, current]).codes).not.toContain('release-differs');
+});
+
+test.each([
+  [MEMBERS, true],
+  [`${MEMBERS}locations: { north: [paris, cloud], south: lyon }\n`, true],
+  [NORTH, false],
+])('nearby warns if no site has a neighbour: %j', (members, isWarned) => {
+  const { codes } = ringPlan(members + database('replication: nearby, max-lag: 1MB'));
+  expect(codes.includes('location-missing')).toBe(isWarned);
+});
+
+test('while another host has yet to join, the plan and the history have only the member that is added', () => {
+  const file = wanted(`${NORTH}tickets: { db: {} }`);
+  const survey = surveyed(file);
+  const [paris, lyon, cloud] = survey.members;
+  const input = { ...survey, file, factsFor, members: [paris, { ...lyon, isNew: true }] };
+  expect(planApply({ stage: 'running', input, problems: [] })).toMatchObject({
+    steps: [{ action: { kind: 'add-member', written: LYON } }],
+    differences: [{ kind: 'site', name: 'lyon' }],
+    summary: ['created site lyon'],
+  });
+  expect(planApply({ stage: 'unjoined', unjoined: [cloud] }).summary).toEqual([]);
 });

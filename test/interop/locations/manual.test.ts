@@ -60,6 +60,23 @@ describeWith([...needs, 'clients'], 'the page on locations', () => {
     expect(await startTime()).toBe(before);
   });
 
+  test('a preferred location is renamed without a warning about its old name', STORY, async () => {
+    const file = `${exampleFile('everywhere')}settings: { prefer: db paris manual }\n`;
+    await lab.apply(file);
+    expect(await lab.apply(file.replaceAll(/\bparis(?!-)/g, 'north'))).not.toContain(
+      'prefer-stray',
+    );
+    await lab.apply(file);
+  });
+
+  test('the removal of a member warns if a location becomes indispensable', STORY, async () => {
+    const { stdout } = await lab.hosts.run(
+      first,
+      'geo booth member remove lyon-2 --dry-run --json',
+    );
+    expect(stdout).toContain('location-fatal');
+  });
+
   test('replication changes to nearby, and status and the export say so', STORY, async () => {
     await lab.apply(exampleFile('nearby'), '--force');
     await lab.untilHealthy(first, 'nearby');

@@ -97,13 +97,15 @@ function conclude(call: Call, terminal: Terminal, report: Report): ExitCode {
   return exit;
 }
 
+const CONSENTS = ['--force', '--prune', '--replace-data', '--skip-offline'] as const;
 const ABOUT_SERVICES: readonly string[] = ['apply-disturbed', 'apply-unprotected'];
 
 function lastLine({ flags, words }: Call, { steps, findings }: Report, exit: ExitCode): string {
   const path = words.join();
   if (flags.has('--dry-run')) return 'nothing was changed, because of --dry-run';
+  const again = [path, ...CONSENTS.filter((flag) => flags.has(flag))].join(' ');
   if (exit === exitCode.partly)
-    return `afterwards, run again: sudo geo apply ${path}${ringWords(flags)}`;
+    return `afterwards, run again: sudo geo apply ${again}${ringWords(flags)}`;
   const errors = findings.filter(({ severity }) => severity === 'error');
   if (errors.length > 0 && errors.every(({ code }) => ABOUT_SERVICES.includes(code)))
     return `all changes of ${path} are made, but a service needs attention`;

@@ -1,5 +1,5 @@
 /** Plans the setup and the settings of PostgreSQL. Data is only ever copied from the holder, and only to a site that has no server yet. */
-import { problem } from '../../../../core/base/problem.ts';
+import { problem, warning, type Problem } from '../../../../core/base/problem.ts';
 import type { WantedTicket } from '../../../../core/apply/file/wanted-ring.ts';
 import {
   filterValues,
@@ -57,6 +57,7 @@ export const planDatabases = (input: PlanInput, plan: RingPlan): readonly string
         .filter((one) => one.ticket === ticket.name)
         .map((wanted) => serverAt(site, wanted, plan)),
     );
+    plan.problems.push(...nearbyWithoutNeighbours(servers, input));
     const isNew = servers.length > 0 && servers.every(({ isSetUp }) => !isSetUp);
     const source = servers.every(({ isSetUp }) => isSetUp)
       ? undefined
@@ -79,6 +80,16 @@ export const planDatabases = (input: PlanInput, plan: RingPlan): readonly string
     );
     return isNew ? ticket.name : [];
   });
+
+function nearbyWithoutNeighbours(servers: readonly Server[], { file }: PlanInput): Problem[] {
+  const { wanted } = servers.find((one) => one.wanted.parameters['distant_lag']) ?? {};
+  const locations = file.members
+    .filter(({ role }) => role === 'site')
+    .flatMap(({ label }) => file.locations.get(label) ?? []);
+  if (wanted === undefined || new Set(locations).size < locations.length) return [];
+  const message = `no two sites share a location, so commits of ${wanted.ticket} wait for all standbys despite "replication: nearby"; list the neighbours under "locations"`;
+  return [warning('location-missing', message, { line: wanted.line })];
+}
 
 function serverAt(site: SurveyedMember, wanted: WantedDatabase, plan: RingPlan): Server {
   const { ticket, node, line } = wanted;
