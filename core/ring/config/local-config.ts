@@ -53,11 +53,11 @@ export const localKeys = {
   'dead-man':
     'with Pacemaker: on (default) or off; on: the cluster itself stops the resources of a ticket when its lease expires',
   prefer:
-    'only in the file, one line for each ticket: TICKET SITE, then when the ticket returns to that site: never, manual, after-stable 30m, window 02:00-04:00',
+    'only in the file, one line for each ticket: TICKET and a site or location, then when the ticket returns there: never, manual, after-stable 30m, window 02:00-04:00',
   drill:
     'only in the file, one line for each date: TICKET DAY HH:MM, then stay 10m, target 60s; the site that holds the ticket then rehearses a failover (geo drill)',
   'failover-sites':
-    'only in the file, one line for each ticket: TICKET SITE..., the sites that take the ticket after a failure, the first choice first; by default all sites',
+    'only in the file, one line for each ticket: TICKET SITE..., the sites or locations that take the ticket after a failure, the first choice first; by default all sites',
   'move-on-failure':
     'only in the file: on or off; on: a ticket moves to a ready site if its service stays down or keeps crashing here; by default on if another member has it on',
   'health-check':
