@@ -61,7 +61,7 @@ describeWith([...needs, 'clients'], 'the page on locations', () => {
   });
 
   test('a preferred location is renamed without a warning about its old name', STORY, async () => {
-    const file = `${exampleFile('everywhere')}settings: { prefer: db paris manual }\n`;
+    const file = `${exampleFile('everywhere')}  prefer: db paris manual\n`;
     await lab.apply(file);
     expect(await lab.apply(file.replaceAll(/\bparis(?!-)/g, 'north'))).not.toContain(
       'prefer-stray',
