@@ -81,7 +81,8 @@ describeWith(['root', 'qemu'], 'whole machines', () => {
     await lab.cut(lab.lyon, 'data');
     await untilStatus(scene, /UNPROTECTED: paris is (?:\S+ \w+ )?behind/);
     await untilCommits(scene, lab.lyon);
-    await lab.cloud.say('geo revoke shop lyon');
+    await lab.cloud.say('geo revoke shop lyon -w');
+    await until('lyon to stop', () => expectStopped(lab.lyon).then(() => true));
     await lab.cloud.say('geo grant shop paris --force');
     await untilCommits(scene, lab.paris);
     const lost = await client.lostAt(lab.paris);
