@@ -15,10 +15,8 @@ export interface Run extends ChangeRun {
 /** A run that was killed has no end. */
 const OPEN_MS = 120_000;
 
-const isEndOf = (begun: Run, end: ChangeRun): boolean =>
-  begun.state === 'begun' &&
-  end.state !== 'begun' &&
-  (['operation', 'user', 'host'] as const).every((key) => begun[key] === end[key]);
+const isSameCommand = (one: ChangeRun, other: ChangeRun): boolean =>
+  (['operation', 'user', 'host'] as const).every((key) => one[key] === other[key]);
 
 /** `records`: in the order in which they were stored. */
 export function recordedRuns(records: readonly HistoryRecord[]): readonly Run[] {
@@ -26,10 +24,10 @@ export function recordedRuns(records: readonly HistoryRecord[]): readonly Run[] 
   for (const record of records) {
     const { change, timeEpochMs } = record;
     if (change === undefined) continue;
-    // `geo apply` runs other operations as its steps.
-    const index = runs.findLastIndex(({ operation }) => operation === change.operation);
-    const last = runs[index];
-    const [begun] = last !== undefined && isEndOf(last, change) ? runs.splice(index, 1) : [];
+    // `geo apply` runs other operations as its steps, and some commands may run on several hosts at once.
+    const index = runs.findLastIndex((run) => isSameCommand(run, change));
+    const isEnd = runs[index]?.state === 'begun' && change.state !== 'begun';
+    const [begun] = isEnd ? runs.splice(index, 1) : [];
     runs.push({
       ...change,
       records: [...(begun?.records ?? []), record],

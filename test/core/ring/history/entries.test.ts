@@ -80,7 +80,7 @@ const failure = (second: number, site: string, why: string): Row => [
   'cluster',
   { outcome: 'failed', why: `app has failed at ${site}: it ${why}` },
 ];
-const run = (second: number, state: string, changes: string[]): Row => [
+const run = (second: number, state: string, changes: string[], host = 'h'): Row => [
   second,
   'change',
   null,
@@ -91,7 +91,7 @@ const run = (second: number, state: string, changes: string[]): Row => [
       operation: 'apply',
       state,
       user: 'alice',
-      host: 'h',
+      host,
       changes,
       tickets: ['db'],
       file: { name: '/etc/ring.yaml' },
@@ -334,6 +334,16 @@ test.each<[string, Row[], string[]]>([
     [
       '10 geo apply ring.yaml by alice on h; db was down for 2.0 s: changed resource app (parameter port)',
     ],
+  ],
+  [
+    'the same command on two hosts at once',
+    [
+      run(10, 'begun', []),
+      run(11, 'begun', [], 'i'),
+      run(12, 'done', []),
+      run(13, 'done', [], 'i'),
+    ],
+    ['10 geo apply ring.yaml by alice on h', '11 geo apply ring.yaml by alice on i'],
   ],
   [
     'a geo apply that was killed',
