@@ -68,7 +68,8 @@ const machines = Object.entries({
 }).map(([name, [file, ...filter]]) => ({
   name,
   installs: ['machines'],
-  commands: () => [vitest('--project', 'machines', `test/machines/${file}.test.ts`, ...filter)],
+  // Each test continues with the machines as the previous one has left them.
+  commands: () => [vitest('--project', 'machines', '--bail=1', `test/machines/${file}.test.ts`, ...filter)],
 }));
 
 const ownParts = [
