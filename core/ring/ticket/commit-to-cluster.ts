@@ -11,7 +11,7 @@ import { isSite, nameOf, type Turn, answerWith, change, tell } from './turn.ts';
 import { OWNER_NOBODY, OWNER_UNKNOWN, type CommitEffect } from './effect.ts';
 import { type GateWait, isAtGate, passGate, waitAtGate } from './gate.ts';
 import type { CommittedInput } from './input.ts';
-import { mayBeGranted } from './state.ts';
+import { lastServedEpochMs, mayBeGranted } from './state.ts';
 import { stopBefore, stopsAt } from './stop-in-time.ts';
 
 const RETRY_MS_MIN = 200;
@@ -144,7 +144,9 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
   const leaseUntil = wanted === 'granted' ? (lease?.until ?? null) : null;
   const isServing = wanted === 'granted' && (lease === null || stopsAt(lease) > turn.context.now);
   change(turn, {
-    ...(isServing ? { servedEpochMs: Math.round(turn.context.epochMs) } : {}),
+    servedEpochMs: isServing
+      ? Math.round(turn.context.epochMs)
+      : lastServedEpochMs(turn.state, turn.context),
     commit: {
       ...commit,
       sequence,
@@ -156,6 +158,7 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
       retryAt: null,
       failures: commit.wanted === wanted ? commit.failures : 0,
       leaseUntil,
+      servesUntil: isServing && lease !== null ? stopsAt(lease) : undefined,
       revokeDueAt: wanted === 'revoked' ? confirmationDue(turn) : null,
       isRevokeOverdue: wanted === 'revoked' && commit.isRevokeOverdue,
       hasStopped: wanted === 'revoked' && commit.hasStopped,

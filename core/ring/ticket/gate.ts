@@ -17,7 +17,7 @@ import { isLeaseless, leaselessFields } from '../wire/leaseless.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import { type Declaration, type Gate, declarationOf } from './declarations.ts';
 import type { PeerMessage } from './input.ts';
-import { type TicketState, mayBeGranted } from './state.ts';
+import { type TicketState, lastServedEpochMs, mayBeGranted } from './state.ts';
 import { overrunMs, stopsAt } from './stop-in-time.ts';
 import {
   MAX_TERM_JUMP,
@@ -131,7 +131,7 @@ export function handoverOf(state: TicketState, context: TicketContext): Handover
     copies: state.copies ?? null,
     floor: state.floor ?? null,
     ...(declarations.some(isLeaseless)
-      ? { servedEpochS: Math.floor((state.servedEpochMs ?? 0) / 1000) }
+      ? { servedEpochS: Math.floor((lastServedEpochMs(state, context) ?? 0) / 1000) }
       : {}),
   };
 }

@@ -35,7 +35,7 @@ export interface DurableTicket {
   readonly floor?: Floor | undefined;
   /** Present while this site holds the ticket without a quorum (R22). */
   readonly sole?: SoleHolding | undefined;
-  /** The wall clock at the last grant or renewal in the cluster of this site; absent: never. */
+  /** The wall clock at the last grant or renewal in the cluster of this site, or when the service began to stop after it; absent: never. */
   readonly servedEpochMs?: number | undefined;
   /** Until then this member neither votes nor acks: it may have forgotten a promise (R7). */
   readonly abstainUntil: Instant | null;
@@ -279,6 +279,8 @@ export interface CommitState {
   readonly storedOwner: number | null;
   /** End of the lease as last written with a grant. */
   readonly leaseUntil: Instant | null;
+  /** When the cluster begins to stop the service under that lease; absent: it runs none under a lease. */
+  readonly servesUntil?: Instant | undefined;
 }
 
 export interface HandlerState {
@@ -374,6 +376,13 @@ export const countedAnew = (record: DurableTicket, now: Instant): DurableTicket 
   gate: gateAfterBoot(record.gate, now),
   abstainUntil: null,
 });
+
+/** R22: when this site last ran the service. It also does so between two renewals, which can be minutes apart. */
+export const lastServedEpochMs = (
+  { commit: { servesUntil }, servedEpochMs }: TicketState,
+  { now, epochMs }: { readonly now: Instant; readonly epochMs: number },
+): number | undefined =>
+  servesUntil === undefined ? servedEpochMs : Math.round(epochMs - Math.max(0, now - servesUntil));
 
 /** The cluster may still run resources under the ticket. */
 export const mayBeGranted = ({ commit }: TicketState): boolean =>

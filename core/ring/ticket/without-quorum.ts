@@ -174,8 +174,11 @@ function verdictOn(
     return command !== 'my-index' ? null : leader === from ? 'rivals' : 'cleared';
   const own = statements.find(({ site }) => site === from);
   if (own === undefined || !isInformed) return null;
+  // The time is rounded down to seconds, which must not hide a holder that runs the service now.
   const hasServed =
-    servedEpochS === undefined ? own.state === 'held' : servedEpochS * 1000 > sole.sinceEpochMs;
+    own.state === 'held'
+      ? (servedEpochS ?? Infinity) * 1000 + 1000 > sole.sinceEpochMs
+      : (servedEpochS ?? 0) * 1000 > sole.sinceEpochMs;
   const hasOtherWrites =
     !sole.wasBehind && servedEpochS !== 0 && isBehind(copies ?? undefined, self);
   if (hasServed || hasOtherWrites || isLeaseless(own)) return 'rivals';

@@ -93,7 +93,7 @@ function visitRecord(record: Readonly<Record<string, unknown>>, now: number): vo
   let lowSum = 0;
   for (const key in record) {
     // No schedule grants the ticket without a quorum, which alone depends on this time.
-    if (key === 'servedEpochMs') continue;
+    if (key === 'servedEpochMs' || key === 'servesUntil') continue;
     if (isSpent && (key === 'until' || key === 'leftMs')) continue;
     const field = wordOf(key);
     visit(record[key], field, now);
