@@ -57,6 +57,11 @@ const locations = byTitle('locations', {
   manual: 'the page on locations',
 });
 
+const postgres = [1, 2, 3].map((number) => ({
+  ...suite(`postgres-${number}`),
+  commands: () => [vitest('--project', 'postgres', `--shard=${number}/3`)],
+}));
+
 /** Emulation is so slow that each of these needs a part of its own. */
 const machines = Object.entries({
   machines: ['manual'],
@@ -69,7 +74,9 @@ const machines = Object.entries({
   name,
   installs: ['machines'],
   // Each test continues with the machines as the previous one has left them.
-  commands: () => [vitest('--project', 'machines', '--bail=1', `test/machines/${file}.test.ts`, ...filter)],
+  commands: () => [
+    vitest('--project', 'machines', '--bail=1', `test/machines/${file}.test.ts`, ...filter),
+  ],
 }));
 
 const ownParts = [
@@ -87,7 +94,7 @@ const ownParts = [
     commands: () => [['env', 'GEOBOOTH_ALL_RELEASES=1', ...vitest('--project', 'released')]],
   },
   ...Object.keys(tiers.release).flatMap(
-    (name) => ({ production, locations, machines })[name] ?? suite(name),
+    (name) => ({ postgres, production, locations, machines })[name] ?? suite(name),
   ),
   { name: 'node-24', installs: ['ci'], commands: quickTests },
 ];
