@@ -59,7 +59,7 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
     expect(await refusal(one, 'geo postgres primary db')).toContain(
       'name the data directory with --pgdata',
     );
-    expect(await refusal(one, `geo postgres primary db ${PLACE} --async`)).toContain('go together');
+    expect(await refusal(one, `geo postgres primary db ${PLACE} --async`)).toContain('--max-lag');
     expect(await refusal(two, `geo postgres standby db ${PLACE}`)).toContain(
       'no site holds ticket "db"',
     );
