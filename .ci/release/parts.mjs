@@ -57,10 +57,14 @@ const locations = byTitle('locations', {
   manual: 'the page on locations',
 });
 
-const postgres = [1, 2, 3].map((number) => ({
-  ...suite(`postgres-${number}`),
-  commands: () => [vitest('--project', 'postgres', `--shard=${number}/3`)],
-}));
+/** Splits a suite into parts with equal numbers of files. */
+const byFile = (name, count) =>
+  Array.from({ length: count }, (_, index) => ({
+    ...suite(`${name}-${index + 1}`),
+    commands: () => [vitest('--project', name, `--shard=${index + 1}/${count}`)],
+  }));
+
+const [apply, postgres] = [byFile('apply', 2), byFile('postgres', 3)];
 
 /** Emulation is so slow that each of these needs a part of its own. */
 const machines = Object.entries({
@@ -94,7 +98,7 @@ const ownParts = [
     commands: () => [['env', 'GEOBOOTH_ALL_RELEASES=1', ...vitest('--project', 'released')]],
   },
   ...Object.keys(tiers.release).flatMap(
-    (name) => ({ postgres, production, locations, machines })[name] ?? suite(name),
+    (name) => ({ apply, postgres, production, locations, machines })[name] ?? suite(name),
   ),
   { name: 'node-24', installs: ['ci'], commands: quickTests },
 ];
