@@ -1,6 +1,6 @@
 /** Runs programs such as systemctl or crm_resource, with limits on time and output. */
 import { spawnSync } from 'node:child_process';
-import { runBounded } from './bounded-program.ts';
+import { type ProgramEnd, runBounded } from './bounded-program.ts';
 import { errnoCode, errnoText } from './errno.ts';
 import { secondsText, spanText } from '../base/span.ts';
 import { familyOf, startHangTimer } from './hang-timer.ts';
@@ -12,7 +12,7 @@ export interface ToolAnswer {
   readonly code: number | null;
   readonly isInstalled: boolean;
   readonly stdout: string;
-  /** Text from stderr, else from stdout, or the reason why the program did not run; one line. */
+  /** One line: the text from stderr, else from stdout, else how the program ended or why it did not run. */
   readonly said: string;
 }
 
@@ -35,7 +35,8 @@ export function askTool(
     const reason = code === 'ETIMEDOUT' ? timeoutText(timeoutMs) : errnoText(run.error);
     return { code: null, isInstalled: code !== 'ENOENT', stdout: '', said: reason };
   }
-  return { code: run.status, isInstalled: true, stdout: run.stdout, said: saidIn(run) };
+  const code = run.status;
+  return { code, isInstalled: true, stdout: run.stdout, said: saidIn({ ...run, code }) };
 }
 
 const timeoutText = (timeoutMs: number): string => `killed after ${secondsText(timeoutMs)}`;
@@ -43,8 +44,13 @@ const timeoutText = (timeoutMs: number): string => `killed after ${secondsText(t
 /** English, uncoloured output, because some of it is parsed. */
 const environment = () => ({ ...process.env, LC_ALL: 'C', SYSTEMD_COLORS: '0' });
 
-function saidIn({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): string {
-  const text = stderr.trim() === '' ? stdout : stderr;
+type Ending = Pick<Extract<ProgramEnd, { kind: 'ended' }>, 'code' | 'signal' | 'stdout' | 'stderr'>;
+
+function saidIn({ code, signal, stdout, stderr }: Ending): string {
+  // The standard output of a killed program is part of its result, and not a reason.
+  const text = stderr.trim() === '' && signal === null ? stdout : stderr;
+  if (text.trim() === '')
+    return signal === null ? `exit code ${String(code)}` : `killed by ${signal}`;
   return text
     .trim()
     .replaceAll(/\s*\n\s*/g, '; ')

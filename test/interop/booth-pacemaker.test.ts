@@ -17,7 +17,11 @@ const tickets = `<status><tickets><ticket_state id="T" granted="true" booth-cfg-
 
 describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', () => {
   let folder: TemporaryDirectory;
-  const inherited = { CIB_file: process.env['CIB_file'], OCF_ROOT: process.env['OCF_ROOT'] };
+  const inherited = {
+    CIB_file: process.env['CIB_file'],
+    OCF_ROOT: process.env['OCF_ROOT'],
+    PATH: process.env['PATH'],
+  };
   const at = (name: string): string => join(folder.path, name);
   const cib = (): string => readFileSync(at('cib.xml'), 'utf8');
 
@@ -83,6 +87,20 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', ()
     expect(cib()).not.toContain('id="N"');
   });
 
+  test.each([
+    ['kill -TERM $$', 'killed by SIGTERM'],
+    ['exit 124', 'exit code 124'],
+  ])('does not deny a change if cibadmin makes it and then ends with %s', async (end, reason) => {
+    const script = `#!/bin/sh\nPATH=\${PATH#*:} cibadmin "$@" || exit\n[ "$1" != --patch ] || ${end}\n`;
+    writeFileSync(at('cibadmin'), script, { mode: 0o755 });
+    process.env['PATH'] = `${folder.path}:${inherited.PATH ?? ''}`;
+    const { code, text } = await booth('create ip 192.0.2.9');
+    expect(cib()).toContain('booth-ring-group');
+    expect(code).toBe(1);
+    expect(text).toContain(reason);
+    expect(text).not.toContain('nothing has changed');
+  });
+
   test('tickets are put into standby, back to work, and forgotten', async () => {
     const forMove = 'id="T" standby="true" standby-for-move="true"';
     writeFileSync(at('cib.xml'), cib().replace('id="T"', forMove));
@@ -101,7 +119,7 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', ()
     process.env['CIB_file'] = at('nowhere.xml');
     const { code, text } = await booth('create ip 192.0.2.9');
     expect(code).toBe(1);
-    expect(text).toMatch(/^Error: cibadmin --query: .*; nothing has changed \[cib-pacemaker\]\n$/);
+    expect(text).toMatch(/^Error: cibadmin --query: .* \[cib-pacemaker\]\n$/);
     expect((await booth('restart')).text).toContain('[cib-pacemaker]');
   });
 });

@@ -26,9 +26,8 @@ export async function cleanUp(
     const job = isRefresh ? '--refresh' : '--cleanup';
     for (const args of names.length === 0 ? [[job]] : names.map((id) => [job, '--resource', id])) {
       const { code, said } = askTool('crm_resource', args, { timeoutMs: TOOL_MS });
-      const why = said === '' ? `exit code ${String(code)}` : said;
       if (code !== 0)
-        return err([problem('cib-pacemaker', `crm_resource ${args.join(' ')}: ${why}`)]);
+        return err([problem('cib-pacemaker', `crm_resource ${args.join(' ')}: ${said}`)]);
     }
     return ok([]);
   }

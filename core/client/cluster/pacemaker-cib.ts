@@ -24,6 +24,8 @@ import { removedSetting } from '../../cluster/cib/removed-settings.ts';
 
 const TOOL_MS = 60_000;
 const NAME = 'cib of the Pacemaker cluster';
+const UNCHANGED = '; nothing has changed';
+const MAYBE_CHANGED = '; the change may have been made, so check with "geo cluster cib"';
 
 export interface PacemakerCib {
   /** Name of the CIB in messages and diffs. */
@@ -61,7 +63,7 @@ export async function writePacemaker(
       timeoutMs: TOOL_MS,
     });
     // Exit code 1 means that the documents differ.
-    if (diff.code !== 1 || diff.stdout === '') return err([failed('crm_diff', diff)]);
+    if (diff.code !== 1 || diff.stdout === '') return err([failed('crm_diff', diff, UNCHANGED)]);
     return await applyPatch(folder, diff.stdout, { root: source.root, stopped }, next);
   } finally {
     await rm(folder, { recursive: true, force: true });
@@ -72,6 +74,8 @@ export async function writePacemaker(
 const TOO_OLD = 103;
 /** Exit code of `cibadmin`: the patched CIB violates its schema. */
 const INVALID = 78;
+/** `cibadmin` was killed, lost its connection, or timed out. The cluster may have received the patch before that. */
+const UNANSWERED: readonly (number | null)[] = [null, 102, 124];
 /** Attempts to patch: results of operations are stored in the CIB too, and raise its version at any time. */
 const VERSIONS_MAX = 20;
 
@@ -92,7 +96,8 @@ async function applyPatch(
     if (done.code === 0) return ok([]);
     const said =
       done.code === INVALID ? `${whyInvalid(folder, next, done)}${olderSchema(root)}` : done.said;
-    const found = failed('cibadmin --patch', { ...done, said });
+    const effect = UNANSWERED.includes(done.code) ? MAYBE_CHANGED : UNCHANGED;
+    const found = failed('cibadmin --patch', { ...done, said }, effect);
     const isOutdated = done.code === TOO_OLD || /update diff failed/i.test(done.said);
     if (!isOutdated) return err([found]);
     const now = stopped.length === 0 ? versionNow() : versionWhileStopped(stopped);
@@ -139,11 +144,9 @@ function olderSchema(root: XmlElement): string {
   return `; the CIB has the old schema ${schema}, which "pcs cluster cib-upgrade" replaces with the newest`;
 }
 
-function failed(what: string, { isInstalled, said, code }: ToolAnswer): Problem {
+function failed(what: string, { isInstalled, said }: ToolAnswer, effect = ''): Problem {
   const reason = isInstalled
-    ? said === ''
-      ? `exit code ${String(code)}`
-      : said
+    ? said
     : 'not installed; run the command on a node of the Pacemaker cluster';
-  return problem('cib-pacemaker', `${what}: ${reason}; nothing has changed`);
+  return problem('cib-pacemaker', `${what}: ${reason}${effect}`);
 }

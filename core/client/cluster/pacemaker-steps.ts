@@ -22,13 +22,18 @@ export async function stepsOfPacemaker(
   const args = ['--wait', `--timeout=${String(seconds)}`];
   const answer = await awaitTool('crm_resource', args, { timeoutMs: seconds * 1000 + GRACE_MS });
   if (answer.code === TIMED_OUT) return ok(actionsIn(answer.stdout));
-  if (answer.code !== 0) {
-    const message = `the change is active, but its outcome is unknown: crm_resource --wait: ${answer.said}`;
-    return err([problem('cluster-not-running', message)]);
-  }
+  if (answer.code !== 0)
+    return err([
+      afterChange(problem('cluster-not-running', `crm_resource --wait: ${answer.said}`)),
+    ]);
   const now = openPacemaker();
-  return now.ok ? ok(operationsInProgress(now.value.root)) : now;
+  return now.ok ? ok(operationsInProgress(now.value.root)) : err(now.error.map(afterChange));
 }
+
+const afterChange = (found: Problem): Problem => ({
+  ...found,
+  message: `the change is active, but its outcome is unknown: ${found.message}`,
+});
 
 /** `Action 9: c:1_start_0 on beta`. */
 const actionsIn = (text: string): readonly string[] => {

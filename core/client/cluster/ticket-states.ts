@@ -71,7 +71,7 @@ function askPacemaker({ root }: CibSource, { ticket, action }: Action): Done {
   const args = [...crmTicketArguments[action], ...unmark, '--ticket', ticket];
   const { code, said } = askTool('crm_ticket', args, { timeoutMs: CRM_TICKET_MS });
   if (code === 0) return ok([]);
-  const message = `crm_ticket ${args.join(' ')}: ${said === '' ? `exit code ${String(code)}` : said}`;
+  const message = `crm_ticket ${args.join(' ')}: ${said}`;
   return err([problem('booth-ticket-operation-failed', message)]);
 }
 

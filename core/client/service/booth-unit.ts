@@ -106,7 +106,7 @@ export async function runUnitJob(
   const hint = isUnknown
     ? '; install the package of geobooth, which has the unit booth@.service'
     : '';
-  const message = `systemctl ${job} ${unit}: ${answer.said === '' ? `exit code ${String(answer.code)}` : answer.said}${hint}`;
+  const message = `systemctl ${job} ${unit}: ${answer.said}${hint}`;
   return err(problem('service-action-failed', message));
 }
 

@@ -99,7 +99,7 @@ export async function restartDaemon(
     const name = idOf(element);
     const args = ['--restart', '--resource', name];
     const { code, said } = askTool('crm_resource', args, { timeoutMs: RESTART_MS });
-    const message = `crm_resource ${args.join(' ')}: ${said === '' ? `exit code ${String(code)}` : said}`;
+    const message = `crm_resource ${args.join(' ')}: ${said}`;
     if (code !== 0) return [...findings.list, problem('resource-restart-error', message)];
     context.noteChange?.({ kind: 'resource', name, state: 'restarted' });
   }
