@@ -75,7 +75,7 @@ const behind: Readonly<Record<string, string>> = {
 
 /** Of the ring and of trust between hosts: tried where there is one; one of them serves until it is stopped. */
 const ofRing =
-  /^(?:booth|host|token|status|check|doctor|report|completion|metrics|ui|postgres|apply|diff|export|simulate ring)(?: |$)/;
+  /^(?:booth|host|token|status|check|doctor|report|completion|metrics|ui|postgres|drbd|apply|diff|export|simulate ring)(?: |$)/;
 
 /** All that change nothing. */
 export const otherLines = geoTable.commands
