@@ -3,6 +3,8 @@
 # namespace. Arguments: a folder with a Debian system, the package of geobooth, and a folder for the results.
 set -euo pipefail
 system=$1 package=$2
+# That folder does not exist in the new system.
+unset TMPDIR
 cd "$3"
 mkdir -p files work root
 mount -t overlay overlay -o "lowerdir=$system,upperdir=files,workdir=work" root
