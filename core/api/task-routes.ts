@@ -38,6 +38,11 @@ export const TaskDocument = Type.Object(
     id,
     output: Type.Optional(Type.String({ description: 'present when it has ended' })),
     failure: Type.Optional(Type.String({ description: 'why there is no usable output' })),
+    wasAbandoned: Type.Optional(
+      Type.Boolean({
+        description: 'true: it was cancelled, because nobody had asked for its outcome',
+      }),
+    ),
   },
   { title: 'Task' },
 );

@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { geoProgram } from '../../site/geo-with-kinds.ts';
 import { openPacemaker, writePacemaker } from '../../core/client/cluster/pacemaker-cib.ts';
+import { stepsOfPacemaker } from '../../core/client/cluster/pacemaker-steps.ts';
 import { withTickets } from '../../core/cluster/cib/patch-ticket.ts';
 import { describeWith } from '../support/requirements.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
@@ -100,6 +101,18 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', ()
     expect(text).toContain(reason);
     expect(text).not.toContain('nothing has changed');
   });
+
+  test.each(['crm_resource', 'cibadmin'])(
+    'says that the change is active if %s is killed during --wait',
+    async (tool) => {
+      // There is no cluster to wait for.
+      writeFileSync(at('crm_resource'), '#!/bin/sh\n', { mode: 0o755 });
+      writeFileSync(at(tool), '#!/bin/sh\nkill -TERM $$\n', { mode: 0o755 });
+      process.env['PATH'] = `${folder.path}:${inherited.PATH ?? ''}`;
+      const message = expect.stringMatching(`change is active.*${tool}.*SIGTERM`);
+      expect(await stepsOfPacemaker(1000)).toMatchObject({ error: [{ message }] });
+    },
+  );
 
   test('tickets are put into standby, back to work, and forgotten', async () => {
     const forMove = 'id="T" standby="true" standby-for-move="true"';

@@ -10,7 +10,8 @@ import {
 import type { AddressedTask } from '../../apply/tasks.ts';
 import { type TaskOutcome, TaskAnswer } from '../../apply/tasks.ts';
 import { parseJson } from '../../base/json.ts';
-import { receivedProblem, problem } from '../../base/problem.ts';
+import { hasErrors, receivedProblem, problem } from '../../base/problem.ts';
+import { spanText } from '../../base/span.ts';
 import type { MemberHandle } from '../../client/member-handle.ts';
 import { REQUEST_MS } from '../../client/dial.ts';
 import { interrupted } from '../runner.ts';
@@ -51,7 +52,20 @@ const stillRunning = problem(
   'the command was interrupted, and the host has yet to finish or undo this step',
 );
 
-function outcomeIn({ output = '', failure }: TaskDocument): TaskOutcome {
+const abandoned = problem(
+  'change-interrupted',
+  `the host cancelled this step, because it had not heard from this command for ${spanText(TASK_ABANDONED_MS)}; check the network and the load of both hosts, and run the command again`,
+);
+
+/** A task can still succeed after it was cancelled. If it fails, it knows only of a signal. */
+function outcomeIn(task: TaskDocument): TaskOutcome {
+  const outcome = answerIn(task);
+  return task.wasAbandoned === true && hasErrors(outcome.problems)
+    ? { ...outcome, problems: [...outcome.problems, abandoned] }
+    : outcome;
+}
+
+function answerIn({ output = '', failure }: TaskDocument): TaskOutcome {
   if (failure !== undefined) return { problems: [problem('apply-failed', failure)] };
   const answer = parseJson(output);
   return Check(TaskAnswer, answer)

@@ -53,6 +53,16 @@ test.each([null, ...Object.keys(healthy).filter((one) => one !== 'GET /apply/tas
   },
 );
 
+test.each([
+  [{ output: '', failure: 'killed', wasAbandoned: true }, ['apply-failed', 'change-interrupted']],
+  [{ output: '', failure: 'killed' }, ['apply-failed']],
+  [{ output: '{"problems":[]}', wasAbandoned: true }, []],
+])('a task that ends with %j has the problems %j', async (end, codes) => {
+  const member = memberWith({ ...healthy, 'GET /apply/tasks/:id': { id: '1', ...end } });
+  const { problems } = await sendTask(member, { node: null, task: { kind: 'forget-tickets' } });
+  expect(problems.map(({ code }) => code)).toEqual(codes);
+});
+
 test('Ctrl-C cancels a task, and does not wait for one that hangs', async () => {
   const [controller, log] = [new AbortController(), []];
   const member = memberWith(

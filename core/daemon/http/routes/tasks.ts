@@ -72,16 +72,10 @@ export function addTaskRoutes(app: RoutedApp, world: HostWorld): void {
       for (const [old] of [...tasks].filter(([, one]) => !one.isRunning).slice(0, -KEPT_MAX))
         tasks.delete(old);
       const id = randomUUID();
-      const { ended, cancel } = runGeo(id, body, geoOptions);
-      const abandonment = setTimeout(cancel, TASK_ABANDONED_MS).unref();
-      const task = { isChange: body.isChange, isRunning: true, ended, cancel, abandonment };
+      const task = startTask(id, body, geoOptions);
       tasks.set(id, task);
-      void task.ended.then(() => {
-        task.isRunning = false;
-        clearTimeout(abandonment);
-        setTimeout(() => tasks.delete(id), KEPT_MS).unref();
-      });
-      recordTask(world, request, body, ended);
+      void task.ended.then(() => setTimeout(() => tasks.delete(id), KEPT_MS).unref());
+      recordTask(world, request, body, task.ended);
       return reply.send({ id });
     },
   });
@@ -106,6 +100,27 @@ export function addTaskRoutes(app: RoutedApp, world: HostWorld): void {
       return { otherHost: lock.run === body.run ? null : lock.host };
     },
   });
+}
+
+function startTask(id: string, request: TaskRequest, options: readonly string[]): StartedTask {
+  const { ended, cancel } = runGeo(id, request, options);
+  let wasAbandoned = false;
+  const abandonment = setTimeout(() => {
+    wasAbandoned = true;
+    cancel();
+  }, TASK_ABANDONED_MS).unref();
+  const task: StartedTask = {
+    isChange: request.isChange,
+    isRunning: true,
+    cancel,
+    abandonment,
+    ended: ended.then((outcome) => {
+      task.isRunning = false;
+      clearTimeout(abandonment);
+      return { ...outcome, wasAbandoned };
+    }),
+  };
+  return task;
 }
 
 const WitnessSurvey = Type.Object({ survey: Type.Object({ witness: Type.Object({}) }) });
@@ -137,7 +152,8 @@ async function sendOutcome(
   reply: FastifyReply,
 ): Promise<FastifyReply> {
   if (task === undefined) {
-    const message = 'the outcome of the step is unknown, because the daemon has restarted';
+    const message =
+      'the outcome of the step is unknown, because the daemon has restarted or the step ended minutes ago';
     sendProblem(reply, 404, 'task-unknown', message);
     return reply;
   }

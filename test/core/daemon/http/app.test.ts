@@ -1,6 +1,10 @@
 /** The HTTP application without a network: what is refused before anything is done. */
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { TASK_ABANDONED_MS } from '../../../../core/api/task-routes.ts';
 import { buildApp, type App } from '../../../../core/daemon/http/app.ts';
+import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { apiWorld, tokensIn, type PlayedWorld } from './api-world.ts';
 
 let world: PlayedWorld;
@@ -8,7 +12,7 @@ let app: App;
 
 beforeEach(async () => {
   world = apiWorld();
-  app = await buildApp(world.api);
+  app = await buildApp({ ...world.api, geoOptions: [] });
 });
 afterEach(async () => {
   await app.close();
@@ -55,6 +59,25 @@ describe('a body', () => {
       (await post('/tickets/db/grant', '{}', { 'idempotency-key': 'two words' })).statusCode,
     ).toBe(400);
   });
+});
+
+test.each([
+  [TASK_ABANDONED_MS - 1, false],
+  [TASK_ABANDONED_MS, true],
+])('a task that nobody has asked about for %i ms was abandoned: %s', async (ms, wasAbandoned) => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const folder = await makeTemporaryDirectory('task');
+  onTestFinished(() => folder.remove());
+  writeFileSync(join(folder.path, 'geo'), 'setTimeout(() => {}, 60_000);');
+  const { argv } = process;
+  process.argv = ['node', join(folder.path, 'geo')];
+  onTestFinished(() => void (process.argv = argv));
+  const { id } = (await post('/apply/tasks', '{"input":"","isChange":false}')).json();
+  vi.advanceTimersByTime(ms);
+  const method = wasAbandoned ? 'GET' : 'DELETE';
+  const answer = await app.inject({ method, url: `/apply/tasks/${id}` });
+  expect(answer.json()).toMatchObject({ wasAbandoned });
 });
 
 test('a change carries who asked, and the key', async () => {
