@@ -1,5 +1,5 @@
 /** What Prometheus gets from real daemons, and how that changes with what happens to the ring. */
-import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readSiteKey } from '../../core/client/here/site-key.ts';
@@ -25,6 +25,8 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
       key: 'a shared secret of the ring',
       ticket: ['expire = 10', 'renewal-freq = 3', 'timeout = 500ms', 'retries = 3'],
     });
+    for (const [index, location] of ['paris', 'lyon'].entries())
+      appendFileSync(ring.config, `#geobooth: location = ${location} ${ring.addresses[index]}\n`);
     // A site with a cluster of its own, and so with a guard.
     const site = ring.start(1, { arguments: ['--cluster', 'embedded'] });
     members = await Promise.all([site, ring.start(2), ring.start(3)]);
@@ -83,6 +85,7 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
     await until(2, `ticket_held{ticket="${TICKET}"} 0`);
     await untilAll(`ticket_changes_total{ticket="${TICKET}",task="grant",by="operator"} 1`);
     await until(1, 'renewal_duration_seconds_count{} 2');
+    await until(1, `ticket_survives_location{ticket="${TICKET}",location="paris"} 1`);
   });
 
   test('a move shows at the new site', async () => {
