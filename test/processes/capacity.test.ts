@@ -65,7 +65,8 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
       const granted = await ask(ring, 1, grantOf(ring, 1, false, name), 60_000);
       expect(finalResult(granted), name).toBe('success');
     }
-    expect(await geo(`booth ticket grant ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
+    const oneMore = await geo(`booth ticket grant ${TICKET} ${ring.addressOf(1)}`);
+    expect(oneMore, site.output()).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('as many tickets as its cluster can revoke'),
     });

@@ -154,7 +154,11 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
     await waitUntil('the lease to be over', () => Date.now() > leaseEndMs + 200, LONG);
     expect(doings(dead, 1)).toEqual(started);
     await dead.startDaemon();
-    await expectTakenAfterwards(dead);
+    await dead.untilStopped(1);
+    // The last holder is back before anybody may take over, so it comes first.
+    await dead.untilRunning(1);
+    expect(doings(dead, 1)).toEqual([...stopped, ...started]);
+    expect(doings(dead, 2)).toEqual([]);
   });
 });
 
