@@ -73,7 +73,7 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     expect(finalResult(await ask(ring, 2, grantOf(ring, 2), 60_000))).toBe('success');
     expect(await geo(`booth ticket move ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('this site holds 20 tickets'),
+      stderr: expect.stringContaining(`${site.address} holds 20 tickets`),
     });
   }, 120_000);
 });

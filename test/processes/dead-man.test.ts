@@ -155,10 +155,11 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
     expect(doings(dead, 1)).toEqual(started);
     await dead.startDaemon();
     await dead.untilStopped(1);
-    // The last holder is back before anybody may take over, so it comes first.
-    await dead.untilRunning(1);
-    expect(doings(dead, 1)).toEqual([...stopped, ...started]);
-    expect(doings(dead, 2)).toEqual([]);
+    // The last holder is back before anybody may take over, so both sites stand for election.
+    await expect
+      .poll(() => [...doings(dead, 1), ...doings(dead, 2)], { timeout: LONG.timeoutMs })
+      .toEqual([...stopped, ...started]);
+    dead.expectApart();
   });
 });
 

@@ -187,6 +187,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     const located = await makeRing({
       name: 'page-locations',
       network: '127.0.247',
+      ticket: [],
       key: 'a shared secret of the ring',
       sites: 3,
       arbitrators: 0,
