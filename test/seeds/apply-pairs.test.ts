@@ -69,8 +69,8 @@ test.each([
   {
     name: 'a new resource does not wait for the one that it may replace',
     file: 'core/apply/ring/transfers.ts',
-    from: 'others.length === 0 ? []',
-    to: 'true ? []',
+    from: 'if (from !== one.ticket)',
+    to: 'if (false)',
     trial: { edits: ['move under a new name:vip'], placement: 'away' },
     fault: 'move',
     violation: 'runs twice',

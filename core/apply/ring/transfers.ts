@@ -1,5 +1,5 @@
 /** Finds the services that the file takes from one ticket to another, which is where one could run twice or start on old data. */
-import { dataResourceId, type TiedResource, type WantedResource } from '../model.ts';
+import { dataResourceId, type Texts, type TiedResource, type WantedResource } from '../model.ts';
 import { agentType } from '../site/check-result.ts';
 import { sitesOf, surveyedCluster, type PlanInput, type SurveyedMember } from './plan.ts';
 
@@ -24,7 +24,7 @@ export interface Transfers {
   readonly abandoned: readonly Abandoned[];
   /** The resources that some site has yet to get, or has only together with a former tie. */
   readonly arriving: readonly WantedResource[];
-  /** By arriving resource: the other tickets that lose a resource with the same agent. It may be the same service. */
+  /** By arriving resource: the other tickets that lose a resource that may be the same service. */
   readonly possibleSources: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -77,18 +77,48 @@ export function findTransfers(input: PlanInput, configured: ReadonlySet<string>)
     });
   });
   const abandoned = sites.flatMap(abandonedAt);
-  const arriving = [...new Map(sites.flatMap(arrivingAt).map((one) => [one.name, one])).values()];
-  const losers = new Map<string, Set<string>>();
-  for (const one of abandoned)
-    losers.set(agentType(one), (losers.get(agentType(one)) ?? new Set<string>()).add(one.ticket));
-  const possibleSources = new Map(
-    arriving.flatMap((one) => {
-      const others = [...(losers.get(agentType(one)) ?? [])].filter((from) => from !== one.ticket);
-      return others.length === 0 ? [] : [[one.name, others] as const];
-    }),
-  );
+  const arrivals = sites.flatMap(arrivingAt);
+  const arriving = [...new Map(arrivals.map((one) => [one.name, one])).values()];
+  const possibleSources = findSources(arrivals, abandoned);
   return { renamedTickets, pending, abandoned, arriving, possibleSources };
 }
+
+/** `arrivals` has a resource once for each site, because its parameters may differ between sites. */
+function findSources(
+  arrivals: readonly WantedResource[],
+  abandoned: readonly Abandoned[],
+): Transfers['possibleSources'] {
+  const byAgent: TicketSets = new Map();
+  const byDefinition: TicketSets = new Map();
+  const sources: TicketSets = new Map();
+  for (const one of abandoned) {
+    addTicket(byAgent, agentType(one), one.ticket);
+    // The file may name an OCF agent by its type alone.
+    for (const agent of one.agent.startsWith('ocf:') ? [one.agent, agentType(one)] : [one.agent])
+      addTicket(byDefinition, definitionOf(agent, one.parameters), one.ticket);
+  }
+  for (const one of arrivals) {
+    const agent = one.agent.includes(':') ? one.agent : agentType(one);
+    // An identical definition identifies the service, which then need not wait for other resources of that agent.
+    const tickets =
+      byDefinition.get(definitionOf(agent, one.parameters.values)) ?? byAgent.get(agentType(one));
+    for (const from of tickets ?? []) if (from !== one.ticket) addTicket(sources, one.name, from);
+  }
+  return new Map([...sources].map(([name, tickets]) => [name, [...tickets]]));
+}
+
+type TicketSets = Map<string, Set<string>>;
+
+const addTicket = (sets: TicketSets, key: string, ticket: string): void =>
+  void sets.set(key, (sets.get(key) ?? new Set<string>()).add(ticket));
+
+const definitionOf = (agent: string, parameters: Texts): string =>
+  JSON.stringify([
+    agent,
+    Object.keys(parameters)
+      .toSorted()
+      .map((key) => [key, parameters[key]]),
+  ]);
 
 function abandonedAt(site: SurveyedMember): readonly Abandoned[] {
   const { resources, ignored, tickets } = site.wanted;

@@ -148,6 +148,29 @@ describe('a resource that goes to another ticket', () => {
   });
 });
 
+describe('a resource with a new name, while another ticket replaces one with the same agent', () => {
+  const at = (name, state) => resource(name, state ? `parameters: { state: ${state} }` : '');
+
+  test.each([
+    ['needs no other ticket if its definition is unchanged', ['/a', '/b'], at('new', '/a'), []],
+    ['needs both tickets if its parameters change', ['/a', '/b'], at('new', '/c'), ['db']],
+    ['needs both tickets if it has the other parameters', ['/a', '/b'], at('new', '/b'), ['db']],
+    ['needs both tickets if both old definitions are equal', [], at('new'), ['db']],
+    [
+      'needs both tickets if its agent has another provider',
+      ['/a', '/b'],
+      at('new', '/a').replace('geobooth', 'heartbeat'),
+      ['db'],
+    ],
+  ])('%s', (_, [a, b], successor, former) => {
+    const hosts = hostsWith(`${ticket('web', at('a', a))}, ${ticket('db', at('b', b))}`);
+    const text = file(`${ticket('web', successor)}, ${ticket('db', at('more', '/d'))}`);
+    const { steps } = ringPlan(text, hosts, { prunes: true, holders: { web: PARIS, db: LYON } });
+    const change = steps.find(({ action }) => action.task?.scope.includes('web'));
+    expect(change.action.task.formerTickets.new ?? []).toEqual(former);
+  });
+});
+
 describe('a site that is skipped', () => {
   const present = `${ticket('web', resource('a'))}, db: {}`;
   const hosts = hostsWith(present);
