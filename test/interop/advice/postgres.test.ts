@@ -184,8 +184,11 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
     provoke: () => loseCommitsUnnoticed(ring),
     first: [
       /save what you need/,
-      async () =>
-        expect(await ring.hosts.sql(ring.standby, 'select id from commits')).toContain('lost'),
+      async () => {
+        // The keeper finds the commits in the WAL, which the server may still be replaying after the power cut.
+        const read = () => ring.hosts.sql(ring.standby, 'select id from commits');
+        expect(await waitUntil('the standby to open', read, PATIENCE)).toContain('lost');
+      },
     ],
     endsAt: ring.holder,
   }),
