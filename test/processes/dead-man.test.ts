@@ -156,9 +156,12 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
     await dead.startDaemon();
     await dead.untilStopped(1);
     // The last holder is back before anybody may take over, so both sites stand for election.
-    await expect
-      .poll(() => [...doings(dead, 1), ...doings(dead, 2)], { timeout: LONG.timeoutMs })
-      .toEqual([...stopped, ...started]);
+    await waitUntil(
+      'the group to start again',
+      () => doings(dead, 1).length + doings(dead, 2).length >= stopped.length + started.length,
+      LONG,
+    );
+    expect([...doings(dead, 1), ...doings(dead, 2)]).toEqual([...stopped, ...started]);
     dead.expectApart();
   });
 });
