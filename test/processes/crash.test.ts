@@ -69,8 +69,17 @@ const promisedBy = (member: MemberProcess): Promised => {
   return { term, vote, promise };
 };
 
+/** What all runs of the daemons have logged around an instant, because a failure here rarely repeats. */
+const logsAround = (runs: readonly MemberProcess[], atMs: number): string =>
+  runs
+    .flatMap((run) => run.log())
+    .filter((line) => Math.abs(timeOf(line) - atMs) < 4000)
+    .toSorted((a, b) => timeOf(a) - timeOf(b))
+    .map((line) => `${line['time']} ${line['member']} ${line.message}`)
+    .join('\n');
+
 /** What a member stood for before its death it still stands for. */
-function expectKept(self: number, before: Promised, after: Promised): void {
+function expectKept(self: number, before: Promised, after: Promised, logs: string): void {
   expect(after.term).toBeGreaterThanOrEqual(before.term);
   if (before.vote !== null && after.vote?.term === before.vote.term)
     expect(after.vote).toEqual(before.vote);
@@ -78,8 +87,9 @@ function expectKept(self: number, before: Promised, after: Promised): void {
   const { promise } = before;
   // The word a holder gave itself ended with the process that could have used it.
   if (promise === null || promise.to === self || promise.until <= clock.now()) return;
-  expect(after.promise?.to).toBe(promise.to);
-  expect(after.promise?.until).toBeGreaterThanOrEqual(promise.until);
+  const evidence = `${JSON.stringify({ self, before, after })}\n${logs}`;
+  expect(after.promise?.to, evidence).toBe(promise.to);
+  expect(after.promise?.until, evidence).toBeGreaterThanOrEqual(promise.until);
 }
 
 describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
@@ -92,6 +102,7 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
     const ticket = ['expire = 1500ms', 'timeout = 150ms', 'retries = 3'];
     ring = await makeRing({ name: 'crash', network: '127.0.48', key, ticket });
     const members = [...(await ring.startAll())];
+    const runs = [...members];
     const random = seededRandom(SEED);
     const tenures: Tenure[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
@@ -108,7 +119,8 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
       const before = promisedBy(member);
       const again = await ring.start(victim + 1);
       members[victim] = again;
-      expectKept(ring.idOf(victim + 1), before, promisedBy(again));
+      runs.push(again);
+      expectKept(ring.idOf(victim + 1), before, promisedBy(again), logsAround(runs, Date.now()));
       await answered;
     }
     const holder = await waitUntil(
@@ -131,7 +143,9 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
     expect(ordered.length).toBeGreaterThan(3);
     for (const [index, tenure] of ordered.entries()) {
       const rivals = ordered.slice(index + 1).filter(({ site }) => site !== tenure.site);
-      for (const rival of rivals) expect(rival.fromMs).toBeGreaterThanOrEqual(tenure.toMs);
+      const overlap = rivals.find(({ fromMs }) => fromMs < tenure.toMs);
+      const logs = overlap === undefined ? '' : logsAround(runs, overlap.fromMs);
+      expect(overlap, `${JSON.stringify(tenure)}\n${logs}`).toBeUndefined();
     }
   }, 90_000);
 
