@@ -21,7 +21,14 @@ import {
   type SurveyedMember,
 } from './plan.ts';
 import { areNotesOutdated, skippedSitesAfter } from './skipped-sites.ts';
-import { formerTicketsAt, resourcesAt, tiedAt, type Transfers } from './transfers.ts';
+import {
+  addTicket,
+  formerTicketsAt,
+  resourcesAt,
+  tiedAt,
+  type TicketSets,
+  type Transfers,
+} from './transfers.ts';
 
 interface Round extends PlanInput {
   readonly transfers: Transfers;
@@ -98,13 +105,11 @@ function formerTicketsOf(
   { arriving, possibleSources, pending, renamedTickets }: Transfers,
   deferred: ReadonlySet<string>,
 ): ReadonlyMap<string, readonly string[]> {
-  const found = new Map<string, Set<string>>();
-  const add = (resource: string, ticket: string): void =>
-    void found.set(resource, (found.get(resource) ?? new Set<string>()).add(ticket));
-  for (const { resource, from } of pending) add(resource, from);
+  const found: TicketSets = new Map();
+  for (const { resource, from } of pending) addTicket(found, resource, from);
   for (const { name, ticket } of arriving)
     for (const from of deferred.has(ticket) ? [] : (possibleSources.get(name) ?? []))
-      add(name, from);
+      addTicket(found, name, from);
   const unfinished = new Set(pending.map(({ from }) => from));
   for (const site of sitesOf(input)) {
     // Sites may have different resources for one service, so all resources of a renamed ticket count.
@@ -113,7 +118,7 @@ function formerTicketsOf(
     );
     for (const { name, ticket } of [...site.wanted.resources, ...tied]) {
       const was = renamedTickets.get(ticket);
-      if (was !== undefined && unfinished.has(was)) add(name, was);
+      if (was !== undefined && unfinished.has(was)) addTicket(found, name, was);
     }
   }
   return new Map([...found].map(([name, tickets]) => [name, [...tickets].toSorted()]));

@@ -107,9 +107,9 @@ function findSources(
   return new Map([...sources].map(([name, tickets]) => [name, [...tickets]]));
 }
 
-type TicketSets = Map<string, Set<string>>;
+export type TicketSets = Map<string, Set<string>>;
 
-const addTicket = (sets: TicketSets, key: string, ticket: string): void =>
+export const addTicket = (sets: TicketSets, key: string, ticket: string): void =>
   void sets.set(key, (sets.get(key) ?? new Set<string>()).add(ticket));
 
 const definitionOf = (agent: string, parameters: Texts): string =>
