@@ -30,7 +30,7 @@ export const systemTime: TimeSources = {
 
 /**
  * A smaller difference between the two clocks is not counted as suspend, because the uptime has steps of
- * 10 ms and is read a moment later. Shorter suspends add up until they reach this.
+ * 10 ms. Shorter suspends add up until they reach this.
  */
 const STEP_MS = 100;
 
@@ -84,15 +84,18 @@ export function withOwnAlarm({ now, epochMs }: Pick<Clock, 'now' | 'epochMs'>): 
 }
 
 function bootTime(sources: TimeSources): () => Instant {
+  // The uptime is read first. In the other order, a pause of the process between the two readings would
+  // count as suspend, and the clock would stay ahead by it, so that promises end too early.
+  const leastSuspendedMs = (): number => sources.uptimeMs() - sources.monotonicMs();
+  /** Time of suspend since boot, which CLOCK_MONOTONIC lacks; only grows. */
+  let suspendedMs = Math.max(0, leastSuspendedMs());
   let monotonicMs = sources.monotonicMs();
   let comparedAtMs = monotonicMs;
-  /** Time of suspend since boot, which CLOCK_MONOTONIC lacks; only grows. */
-  let suspendedMs = Math.max(0, sources.uptimeMs() - monotonicMs);
   return () => {
     monotonicMs = Math.max(monotonicMs, sources.monotonicMs());
     if (monotonicMs - comparedAtMs >= UPTIME_EVERY_MS) {
       comparedAtMs = monotonicMs;
-      const differenceMs = sources.uptimeMs() - monotonicMs;
+      const differenceMs = leastSuspendedMs();
       if (differenceMs > suspendedMs + STEP_MS) suspendedMs = differenceMs;
     }
     return instantOf(monotonicMs + suspendedMs);

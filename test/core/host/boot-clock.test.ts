@@ -82,6 +82,28 @@ describe('the boot clock', () => {
     expect(time.awakeMs + time.sleptMs - clock.now()).toBeLessThanOrEqual(120);
   });
 
+  it.each([0, 40_000])(
+    'does not run ahead if the process is paused before any reading, after a suspend of %i ms',
+    (sleptMs) => {
+      for (let pausedAt = 0; pausedAt < 12; pausedAt += 1) {
+        const time = fakeTime();
+        time.sleptMs = sleptMs;
+        let readings = 0;
+        const pausing = (read: () => number) => () => {
+          if (readings++ === pausedAt) time.awakeMs += 3000;
+          return read();
+        };
+        const monotonicMs = pausing(time.monotonicMs);
+        const clock = clockOn({ ...time, monotonicMs, uptimeMs: pausing(time.uptimeMs) });
+        for (let count = 0; count < 12; count += 1) {
+          time.awakeMs += 10;
+          expect(clock.now(), `reading ${pausedAt}`).toBeLessThanOrEqual(time.awakeMs + sleptMs);
+        }
+        expect(clock.now(), `reading ${pausedAt}`).toBe(time.awakeMs + sleptMs);
+      }
+    },
+  );
+
   it('stays when the uptime goes back or is not there', () => {
     const time = fakeTime();
     time.sleptMs = 40_000;
