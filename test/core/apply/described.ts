@@ -43,7 +43,7 @@ export function wanted(text: string | Uint8Array, prunes = false) {
 const agents = new Map();
 
 function agentNamed(text: string) {
-  const name = parseAgentName(text);
+  const name = parseAgentName(text.includes(':') ? text : `ocf:geobooth:${text}`);
   if (!agents.has(text)) {
     const { value: metadata } = readAgentMetadata(
       execFileSync(`site/agents/${name.type}`, ['meta-data'], { encoding: 'utf8' }),

@@ -153,6 +153,12 @@ describe('a resource with a new name, while another ticket replaces one with the
 
   test.each([
     ['needs no other ticket if its definition is unchanged', ['/a', '/b'], at('new', '/a'), []],
+    [
+      'needs no other ticket if its agent is named by its type',
+      ['/a', '/b'],
+      at('new', '/a').replace('ocf:geobooth:', ''),
+      [],
+    ],
     ['needs both tickets if its parameters change', ['/a', '/b'], at('new', '/c'), ['db']],
     ['needs both tickets if it has the other parameters', ['/a', '/b'], at('new', '/b'), ['db']],
     ['needs both tickets if both old definitions are equal', [], at('new'), ['db']],
