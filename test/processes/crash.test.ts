@@ -4,13 +4,14 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
 import { seededRandom } from '../../core/base/random.ts';
 import { bootClock } from '../../core/host/boot-clock.ts';
 import { describeWith } from '../support/requirements.ts';
 import type { LogLine } from '../support/ring-daemon.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
+import { makeRing, type MemberProcess, recordsOf, type Ring, TICKET } from './member-process.ts';
 import { ask, finalResult, grantOf, leaderAt, revokeOf, waitForLeader } from './raw-client.ts';
 
 const SEED = 4711;
@@ -52,6 +53,15 @@ function tenuresOf(member: MemberProcess, leaseEndMs: number): readonly Tenure[]
   return tenures;
 }
 
+/** The next daemon of a killed holder continues its lease, and gives it up before its end unless a quorum renews it. */
+function untilGivenUp(tenure: Tenure, runs: readonly MemberProcess[]): Tenure {
+  const losses = runs
+    .filter(({ address }) => address === tenure.site)
+    .flatMap((run) => run.log())
+    .filter((line) => line.event === 'lease-lost' && timeOf(line) >= tenure.fromMs);
+  return { ...tenure, toMs: Math.min(tenure.toMs, ...losses.map(timeOf)) };
+}
+
 const leaseEndOf = (member: MemberProcess): number => {
   const lease = member.record()['lease'];
   const isLease = typeof lease === 'object' && lease !== null && 'until' in lease;
@@ -61,13 +71,12 @@ const leaseEndOf = (member: MemberProcess): number => {
 interface Promised {
   readonly term: number;
   readonly vote: { readonly term: number; readonly candidate: number | null } | null;
+  readonly holder: { readonly id?: number; readonly isReleased?: boolean };
   readonly promise: { readonly to: number; readonly until: number } | null;
 }
 
-const promisedBy = (member: MemberProcess): Promised => {
-  const { term, vote, promise } = member.record() as unknown as Promised;
-  return { term, vote, promise };
-};
+const journalOf = ({ stateDir }: MemberProcess) =>
+  recordsOf(stateDir, TICKET) as unknown as readonly Promised[];
 
 /** What all runs of the daemons have logged around an instant, because a failure here rarely repeats. */
 const logsAround = (runs: readonly MemberProcess[], atMs: number): string =>
@@ -78,18 +87,33 @@ const logsAround = (runs: readonly MemberProcess[], atMs: number): string =>
     .map((line) => `${line['time']} ${line['member']} ${line.message}`)
     .join('\n');
 
-/** What a member stood for before its death it still stands for. */
-function expectKept(self: number, before: Promised, after: Promised, logs: string): void {
-  expect(after.term).toBeGreaterThanOrEqual(before.term);
-  if (before.vote !== null && after.vote?.term === before.vote.term)
-    expect(after.vote).toEqual(before.vote);
-  if (before.vote !== null) expect(after.vote?.term ?? -1).toBeGreaterThanOrEqual(before.vote.term);
-  const { promise } = before;
+/**
+ * What a member stood for before its death it still stands for, in every record that it has written since. Only the
+ * site that has the promise can end it early, by stepping down (`VtFr` in docs/protocol.md).
+ */
+function expectKept(self: number, stored: readonly Promised[], again: MemberProcess, logs: string) {
+  const before = stored.at(-1);
+  const records = journalOf(again);
+  const now = clock.now();
+  if (before === undefined) throw new Error('a record');
+  // A journal that was rewritten begins with the state of the new daemon.
+  const isAppended = isDeepStrictEqual(records.slice(0, stored.length), stored);
+  const since = isAppended ? records.slice(stored.length - 1) : records;
+  expect(since).not.toEqual([]);
+  const { vote, promise } = before;
+  for (const after of since) {
+    expect(after.term).toBeGreaterThanOrEqual(before.term);
+    if (vote !== null && after.vote?.term === vote.term) expect(after.vote).toEqual(vote);
+    if (vote !== null) expect(after.vote?.term ?? -1).toBeGreaterThanOrEqual(vote.term);
+  }
   // The word a holder gave itself ended with the process that could have used it.
-  if (promise === null || promise.to === self || promise.until <= clock.now()) return;
-  const evidence = `${JSON.stringify({ self, before, after })}\n${logs}`;
-  expect(after.promise?.to, evidence).toBe(promise.to);
-  expect(after.promise?.until, evidence).toBeGreaterThanOrEqual(promise.until);
+  if (promise === null || promise.to === self || promise.until <= now) return;
+  for (const after of since) {
+    if (after.holder.id === promise.to && after.holder.isReleased === true) return;
+    const evidence = `${JSON.stringify({ self, now, before, after })}\n${logs}`;
+    expect(after.promise?.to, evidence).toBe(promise.to);
+    expect(after.promise?.until, evidence).toBeGreaterThanOrEqual(promise.until);
+  }
 }
 
 describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
@@ -116,11 +140,11 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
       await sleep(random.next() * KILL_AFTER_MS);
       await member.kill();
       tenures.push(...tenuresOf(member, leaseEndOf(member)));
-      const before = promisedBy(member);
+      const stored = journalOf(member);
       const again = await ring.start(victim + 1);
       members[victim] = again;
       runs.push(again);
-      expectKept(ring.idOf(victim + 1), before, promisedBy(again), logsAround(runs, Date.now()));
+      expectKept(ring.idOf(victim + 1), stored, again, logsAround(runs, Date.now()));
       await answered;
     }
     const holder = await waitUntil(
@@ -139,7 +163,9 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
       expect(member.end()).toBeUndefined();
       tenures.push(...tenuresOf(member, Date.now()));
     }
-    const ordered = tenures.toSorted((a, b) => a.fromMs - b.fromMs);
+    const ordered = tenures
+      .map((tenure) => untilGivenUp(tenure, runs))
+      .toSorted((a, b) => a.fromMs - b.fromMs);
     expect(ordered.length).toBeGreaterThan(3);
     for (const [index, tenure] of ordered.entries()) {
       const rivals = ordered.slice(index + 1).filter(({ site }) => site !== tenure.site);

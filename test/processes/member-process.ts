@@ -190,10 +190,15 @@ export function waitForStart(member: MemberProcess): Promise<void> {
 export const hasMemory = (member: MemberProcess): Promise<LogLine> =>
   member.waitForEvent('abstention-ended', { timeoutMs: 20_000, everyMs: 20 });
 
+/** All that the journal has of a ticket, oldest first. */
+export const recordsOf = (stateDir: string, ticket: string) =>
+  readJournal(readFileSync(join(stateDir, 'journal'))).entries.filter(
+    (entry) => entry['ticket'] === ticket,
+  );
+
 /** What the journal says of a ticket at this moment. */
 export function newestRecord(stateDir: string, ticket: string): Readonly<Record<string, unknown>> {
-  const { entries } = readJournal(readFileSync(join(stateDir, 'journal')));
-  const found = entries.findLast((entry) => entry['ticket'] === ticket);
+  const found = recordsOf(stateDir, ticket).at(-1);
   assert(found !== undefined, `the journal in ${stateDir} knows ${ticket}`);
   return found;
 }
