@@ -52,7 +52,9 @@ function judgeLeader(turn: Turn, message: PeerMessage): void {
   const binding = bindingPromise(state, message.from, context.now);
   if (binding !== null) {
     // The promise may have outlived the right of its site, so the sender may really hold the ticket: show that.
-    const isOver = binding.to === context.self.id || state.heard !== null;
+    // After a reboot it is counted from the start again.
+    const isOver =
+      binding.to === context.self.id || state.heard !== null || isAbstaining(state, context.now);
     const isUnknown = state.holder.kind === 'unknown' && message.term === state.term;
     if (isOver && (isUnknown || message.term > state.term)) {
       hearOf(turn, message);

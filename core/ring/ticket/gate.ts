@@ -202,8 +202,10 @@ function replacement(
   if (known === undefined || order > 0) return heard;
   if (order < 0) return prolonged(known, heard, message);
   // A renewal keeps the number. Times that a leader passes on are ignored, or each echo would add its delay.
-  const isRenewal =
-    received.site === message.from || message.request !== null || state.isUnconfirmed;
+  // The quorum knows the end of every lease. A member that refuses is not in it, and after a reboot it counts the whole time again.
+  const isAnswer =
+    message.request !== null && (message.command !== 'rejected' || received.state !== 'held');
+  const isRenewal = received.site === message.from || isAnswer || state.isUnconfirmed;
   const isLonger = known.state === 'stopped' || heard.until > known.until;
   return isRenewal && received.state !== 'stopped' && isLonger ? heard : null;
 }

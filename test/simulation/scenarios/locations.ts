@@ -31,6 +31,12 @@ export const locationScenarios: readonly Scenario[] = [
     plan: nearbyPlan(...distantLag(12_000), powerCut('A', 14_000), powerCut('C', 14_000)),
   },
   {
+    name: 'neighbour-reboots-during-a-failover',
+    story:
+      'The primary loses its power, and its neighbour reboots before the lease ends. A distant site must take over with its commits.',
+    plan: nearbyPlan(...distantLag(12_000), powerCut('A', 14_000), powerCut('C', 26_000, 3000)),
+  },
+  {
     name: 'only-the-neighbour-has-all-commits',
     story:
       'The primary loses its power, and its neighbour may not take over. A distant site must fetch the last commits from it.',

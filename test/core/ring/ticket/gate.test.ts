@@ -231,6 +231,18 @@ describe('a failover', () => {
     expect(gateOpensAt(on)).toBe(on.nowMs() + 6900 + D_MS);
   });
 
+  test.each([
+    ['held', false],
+    ['stopping', true],
+  ])('whether a refusal prolongs the wait for a site that is %s: %s', (state, isProlonged) => {
+    const on = afterLoss(ofB({ state, overrunMs: 7000, leftMs: D_MS + 7000 }));
+    const before = told(on, B).leftMs;
+    const handover = ofB({ state, overrunMs: 7000, leftMs: D_MS + 7000 });
+    on.hear(C, { command: 'rejected', request: 'req-vote', result: 'term-still-valid', handover });
+    expect(before).toBeLessThan(D_MS + 7000);
+    expect(told(on, B).leftMs).toBe(isProlonged ? D_MS + 7000 : before);
+  });
+
   test('asks the ring again before it starts, because this host may have been suspended', () => {
     const on = afterLoss(heldByB(3000));
     voteFor(on, C);

@@ -1,5 +1,6 @@
 /** R7: a member whose host was booted anew may have the disk of a backup: who tells it what it has promised since. */
 import { describe, expect, test } from 'vitest';
+import { shownHolder } from '../../../../core/ring/ticket/holders.ts';
 import type { PeerMessage } from '../../../../core/ring/ticket/input.ts';
 import { type DurableTicket, durableOf } from '../../../../core/ring/ticket/state.ts';
 import {
@@ -38,6 +39,17 @@ describe('R7 a journal that may be that of a backup', () => {
     expect(sent(on.hear(B, heartbeat(B, 3)), 'ack')).toEqual([]);
     on.wait(D_MS * 1.01 + 1);
     expect(sent(on.hear(B, heartbeat(B, 3)), 'ack')).toHaveLength(1);
+  });
+
+  test.each([
+    [2, B],
+    [4, A],
+  ])('shows a leader of term %i only if it is newer, and keeps its promise', (term, shown) => {
+    const on = rebooted(old());
+    const { promise } = on.state();
+    expect(sent(on.hear(A, heartbeat(A, term)), 'ack')).toEqual([]);
+    expect(shownHolder(on.state(), { now: on.context().now, self: C.id })?.id).toBe(shown.id);
+    expect(on.state().promise).toEqual(promise);
   });
 
   test('R7 the answers of the sites end it: nobody but a site can hold', () => {
