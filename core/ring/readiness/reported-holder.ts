@@ -1,11 +1,11 @@
-/** Learns from the reports of other members who holds a ticket, if this member cannot hear the holder itself. */
+/** Learns from the reports of other members who holds a ticket and for how long, if this member cannot hear the holder itself. */
 import type { TicketConfig } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
 import { contactIn, type PartInTakeover } from '../report/member-report.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
 import { shortestLeaseMs } from '../ticket/lease-times.ts';
 import type { SeenMember } from './reachability.ts';
-import { hasCurrentReport } from './ready-sites.ts';
+import { hasCurrentReport, type SiteFacts } from './ready-sites.ts';
 import type { RingVotes } from './ring-votes.ts';
 
 export interface ReportedHolder {
@@ -39,6 +39,25 @@ export function reportedHolder(
       : [];
   });
   return found.toSorted((a, b) => b.term - a.term)[0] ?? null;
+}
+
+/**
+ * The time until a quorum and one of these sites are free of their promises. That can be later than `leaseLeftMs`,
+ * because a member that restarts may count its promise from the start again.
+ */
+export function promisesLeftMs(
+  sites: readonly string[],
+  { ticket, ring, holder }: SiteFacts,
+): number {
+  const leftMs = (one: SeenMember): number =>
+    (supportedBy(one, ticket)?.leftMs ?? 0) - (one.latest?.agoMs ?? 0);
+  const voters = ring.present.filter((one) => one !== holder);
+  const quorumMs = voters.map(leftMs).toSorted((a, b) => a - b)[ring.quorum - 1] ?? 0;
+  const [siteMs = 0] = voters
+    .filter(({ address }) => sites.includes(address))
+    .map(leftMs)
+    .toSorted((a, b) => a - b);
+  return Math.max(ticket.leaseLeftMs ?? 0, quorumMs, siteMs);
 }
 
 function supportedBy(

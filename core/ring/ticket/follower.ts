@@ -52,9 +52,8 @@ function judgeLeader(turn: Turn, message: PeerMessage): void {
   const binding = bindingPromise(state, message.from, context.now);
   if (binding !== null) {
     // The promise may have outlived the right of its site, so the sender may really hold the ticket: show that.
-    // After a reboot it is counted from the start again.
-    const isOver =
-      binding.to === context.self.id || state.heard !== null || isAbstaining(state, context.now);
+    // A geobooth site wins a later term only after that right has ended.
+    const isOver = message.isMarked || binding.to === context.self.id || state.heard !== null;
     const isUnknown = state.holder.kind === 'unknown' && message.term === state.term;
     if (isOver && (isUnknown || message.term > state.term)) {
       hearOf(turn, message);

@@ -20,6 +20,7 @@ import {
   hasCurrentReport,
   isOutdated,
 } from '../readiness/ready-sites.ts';
+import { promisesLeftMs } from '../readiness/reported-holder.ts';
 import { doubtfulFailureAt, failedText } from './repeated-failures.ts';
 import { serviceAt, verdict } from './service-state.ts';
 import type { Verdict } from './explanation.ts';
@@ -101,7 +102,7 @@ function atSilentHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
   const pause = pauseOf(facts);
   if (pause !== null) return unknown(`${PAUSED}: ${pause}`, '');
 
-  const end = ticket.leaseLeftMs === null ? '' : ` in ${spanText(ticket.leaseLeftMs)}`;
+  const end = ticket.leaseLeftMs === null ? '' : ` in ${spanText(promisesLeftMs(sites, facts))}`;
   const successor =
     ticket.mode === 'manual'
       ? manualTakeoverText(facts, holder)

@@ -97,3 +97,23 @@ test.each([
     expect(ticketsToYield(knowledge, ringVotes(knowledge)).size).toBe(Number(yields));
   }
 });
+
+test.each([
+  ['no member', [], '8.0 s'],
+  ['the neighbour', [4], '15 s'],
+  ['a voter that is not needed', [5], '8.0 s'],
+  ['two voters, of which one is needed', [2, 5], '15 s'],
+])('the time until a takeover, with a longer promise at %s', (_, longer, time) => {
+  const member = (number: number) => {
+    const holder = { address: at(3), term: 1, leftMs: longer.includes(number) ? 16_000 : 9000 };
+    return {
+      ...stands(number === 4 ? 31_000 : 31_500),
+      report: { takeovers: { db: { wouldVote: true, waitMs: 0, holder } } },
+      latest: { agoMs: 1000 },
+    };
+  };
+  const members = { 1: stands(31_500), 2: member(2), 3: lost(25_000), 4: member(4), 5: member(5) };
+  const ticket = { leader: at(3), leaseLeftMs: 8000 };
+  const [{ verdict }] = readiness(knowledgeOf({ ...ring, ticket, members })).tickets;
+  expect(verdict.text).toContain(`${at(4)} takes it over in ${time}`);
+});

@@ -42,14 +42,17 @@ describe('R7 a journal that may be that of a backup', () => {
   });
 
   test.each([
-    [2, B],
-    [4, A],
-  ])('shows a leader of term %i only if it is newer, and keeps its promise', (term, shown) => {
-    const on = rebooted(old());
+    ['a later term', { term: 4 }, false, A],
+    ['a later term, without a reboot', { term: 4 }, true, A],
+    ['an earlier term', { term: 2 }, false, B],
+    ['a later term that runs booth', { term: 4, isMarked: false }, false, B],
+  ])('keeps its promise when it hears a leader of %s', (_, part, isSameBoot, shown) => {
+    const on = bench({ self: C });
+    on.give({ kind: 'start', durable: old(), isSameBoot, isMemoryComplete: true, cluster: null });
     const { promise } = on.state();
-    expect(sent(on.hear(A, heartbeat(A, term)), 'ack')).toEqual([]);
-    expect(shownHolder(on.state(), { now: on.context().now, self: C.id })?.id).toBe(shown.id);
+    expect(sent(on.hear(A, { ...heartbeat(A, part.term), ...part }), 'ack')).toEqual([]);
     expect(on.state().promise).toEqual(promise);
+    expect(shownHolder(on.state(), { now: on.context().now, self: C.id })?.id).toBe(shown.id);
   });
 
   test('R7 the answers of the sites end it: nobody but a site can hold', () => {
