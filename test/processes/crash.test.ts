@@ -87,6 +87,13 @@ const logsAround = (runs: readonly MemberProcess[], atMs: number): string =>
     .map((line) => `${line['time']} ${line['member']} ${line.message}`)
     .join('\n');
 
+function expectVoteKept({ term, vote }: Promised, after: Promised): void {
+  expect(after.term).toBeGreaterThanOrEqual(term);
+  if (vote === null) return;
+  if (after.vote?.term === vote.term) expect(after.vote).toEqual(vote);
+  expect(after.vote?.term ?? -1).toBeGreaterThanOrEqual(vote.term);
+}
+
 /**
  * What a member stood for before its death it still stands for, in every record that it has written since. Only the
  * site that has the promise can end it early, by stepping down (`VtFr` in docs/protocol.md).
@@ -100,12 +107,8 @@ function expectKept(self: number, stored: readonly Promised[], again: MemberProc
   const isAppended = isDeepStrictEqual(records.slice(0, stored.length), stored);
   const since = isAppended ? records.slice(stored.length - 1) : records;
   expect(since).not.toEqual([]);
-  const { vote, promise } = before;
-  for (const after of since) {
-    expect(after.term).toBeGreaterThanOrEqual(before.term);
-    if (vote !== null && after.vote?.term === vote.term) expect(after.vote).toEqual(vote);
-    if (vote !== null) expect(after.vote?.term ?? -1).toBeGreaterThanOrEqual(vote.term);
-  }
+  for (const after of since) expectVoteKept(before, after);
+  const { promise } = before;
   // The word a holder gave itself ended with the process that could have used it.
   if (promise === null || promise.to === self || promise.until <= now) return;
   for (const after of since) {

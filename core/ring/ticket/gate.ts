@@ -201,14 +201,17 @@ function replacement(
   }
   if (known === undefined || order > 0) return heard;
   if (order < 0) return prolonged(known, heard, message);
-  // A renewal keeps the number. Times that a leader passes on are ignored, or each echo would add its delay.
-  // The quorum knows the end of every lease. A member that refuses is not in it, and after a reboot it counts the whole time again.
-  const isAnswer =
-    message.request !== null && (message.command !== 'rejected' || received.state !== 'held');
-  const isRenewal = received.site === message.from || isAnswer || state.isUnconfirmed;
+  const isRenewal = mayRenew(received, message) || state.isUnconfirmed;
   const isLonger = known.state === 'stopped' || heard.until > known.until;
   return isRenewal && received.state !== 'stopped' && isLonger ? heard : null;
 }
+
+/**
+ * A renewal keeps the number. Times that a leader passes on are ignored, or each echo would add its delay. So is the end of a
+ * lease in a refusal: the quorum knows it, and a member that has restarted may count the whole time again.
+ */
+const mayRenew = ({ site, state }: Statement, { from, request, command }: PeerMessage): boolean =>
+  site === from || (request !== null && (command !== 'rejected' || state !== 'held'));
 
 /** A site that has lost its journal uses old numbers until it hears an answer. Its reports of stops still prolong the wait. */
 function prolonged(
