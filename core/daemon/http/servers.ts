@@ -69,12 +69,12 @@ const httpLimits = {
 function bounded<T extends Server>(server: T): T {
   server.on('clientError', (thrown: NodeJS.ErrnoException, socket) => {
     const isFirst = !('bytesWritten' in socket) || socket.bytesWritten === 0;
-    if (!socket.writable || !isFirst) socket.destroy();
-    else {
-      const text = `HTTP/1.1 ${statusOf(thrown)}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`;
-      // The client may keep its half of the connection open.
-      socket.end(text, () => socket.destroy());
-    }
+    if (socket.writable && isFirst)
+      socket.write(
+        `HTTP/1.1 ${statusOf(thrown)}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`,
+      );
+    // At once: after a stall, the request may be waiting unread, and the client repeats one that has timed out.
+    socket.destroy();
   });
   const refuse = (_: unknown, socket: { destroy(): unknown }): void => {
     socket.destroy();

@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import type { RequestListener } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { assert } from '../../../../../core/base/assert.ts';
@@ -26,19 +27,19 @@ async function newFolder(): Promise<string> {
 }
 
 const listeners = {
-  'the unix socket': async () => {
+  'the unix socket': async (listener = answer) => {
     const folder = await newFolder();
     const dial = (): Socket => connect(localSocketIn(folder));
-    return { listening: await listenLocally(folder, answer), dial };
+    return { listening: await listenLocally(folder, listener), dial };
   },
-  HTTPS: async () => {
+  HTTPS: async (listener = answer) => {
     const port = await freePort(host);
     const gate = connectionGate(apiLimits, () => performance.now());
     const dial = (): Socket => connectTls({ host, port, rejectUnauthorized: false });
     const listening = await listenRemotely(
       { address: host, port },
       { pem: makePem(host), gate },
-      answer,
+      listener,
     );
     return { listening, dial };
   },
@@ -76,6 +77,44 @@ describe.each(Object.entries(listeners))('%s', (_, listen) => {
     await expect(once(dial(), 'connect')).rejects.toThrow(/ENOENT|ECONNREFUSED/);
   });
 });
+
+// A browser sends a request again if a connection that it had opened before ends without the answer, or with status 408.
+test('after a stall of the process, a request is only carried out if it is answered', async () => {
+  const post = (path: string): string =>
+    `POST ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 4\r\n\r\nbody`;
+  const ping = 'GET /ping HTTP/1.1\r\nHost: x\r\n\r\n';
+  const carriedOut: string[] = [];
+  const listener: RequestListener = (request, reply) =>
+    request.resume().once('end', () => {
+      if (request.method === 'POST') carriedOut.push(request.url ?? '');
+      reply.end(request.url);
+    });
+  const clients: { path: string; socket: Socket; rest: string }[] = [];
+  for (const [index, listen] of Object.values(listeners).entries()) {
+    const { listening, dial } = await listen(listener);
+    assert(listening.ok, 'it listens');
+    onTestFinished(listening.value.close);
+    for (const kind of ['unused', 'without-body', 'used']) {
+      const [path, socket] = [`/${index}/${kind}`, dial().on('error', () => undefined)];
+      await once(socket, 'encrypted' in socket ? 'secureConnect' : 'connect');
+      const sent = kind === 'without-body' ? post(path).length - 'body'.length : 0;
+      socket.write(kind === 'used' ? ping : post(path).slice(0, sent));
+      if (kind === 'used') await once(socket, 'data');
+      clients.push({ path, socket, rest: post(path).slice(sent) });
+    }
+  }
+
+  // After this turn, Node runs its timers before it reads the sockets.
+  await nextTurn();
+  const answered: string[] = [];
+  const ends = clients.map(({ path, socket, rest }) => {
+    socket.on('data', (data) => String(data).endsWith(path) && answered.push(path)).write(rest);
+    return new Promise((resolve) => socket.once('close', resolve));
+  });
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, apiLimits.requestMs + 500);
+  await Promise.all(ends);
+  expect(carriedOut.sort()).toEqual(answered.sort());
+}, 60_000);
 
 test('a client that does not start the TLS handshake is disconnected', async () => {
   const port = await freePort(host);
