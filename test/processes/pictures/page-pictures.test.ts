@@ -100,7 +100,12 @@ test('takes screenshots of the web page in six states', async () => {
   await first.getByText('Downtime').waitFor(LONG);
   await take(first, '4a-before-a-move');
   await first.getByRole('button', { name: 'Move now' }).click(LONG);
-  await first.locator('.move li').nth(2).waitFor(LONG);
+  // A quick move has already ended at the next update of the page, which then folds its steps away.
+  await first
+    .locator('.move li')
+    .nth(2)
+    .waitFor({ ...LONG, state: 'attached' });
+  await first.locator('.move').evaluate((steps) => steps.setAttribute('open', ''));
   await take(first, '4b-move');
   await state(first, 'up');
   const there = ['--state-dir', ring.members['site-1'].stateDirectory];
