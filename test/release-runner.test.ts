@@ -20,7 +20,10 @@ test('continues after every kind of failure, and lists each part', async () => {
       part('fails', [['false'], ['true']]),
       part('missing', [['/nonexistent/program']]),
       part('unprepared', [['true']], [['false']]),
-      { ...part('passes', [['sh', '-c', 'test "$SETTING" = on']]), env: { SETTING: 'on' } },
+      {
+        ...part('passes-with-a-long-name', [['sh', '-c', 'test "$SETTING" = on']]),
+        env: { SETTING: 'on' },
+      },
     ],
     options,
   );
@@ -31,7 +34,7 @@ test('continues after every kind of failure, and lists each part', async () => {
     ['fails', 'failed'],
     ['missing', 'failed'],
     ['unprepared', 'set-up failed'],
-    ['passes', 'passed'],
+    ['passes-with-a-long-name', 'passed'],
   ]);
 });
 

@@ -68,7 +68,9 @@ export async function runParts(parts, options) {
 }
 
 export function formatResults(results) {
-  const row = (name, result, time) => `${name.padEnd(19)}${result.padEnd(14)}${time.padStart(7)}`;
+  const width = Math.max('Part'.length, ...results.map(({ name }) => name.length)) + 2;
+  const row = (name, result, time) =>
+    `${name.padEnd(width)}${result.padEnd(14)}${time.padStart(7)}`;
   const rows = results.map(({ name, result, tookMs }) =>
     row(name, result, tookMs === undefined ? '-' : (tookMs / 60_000).toFixed(1)),
   );
