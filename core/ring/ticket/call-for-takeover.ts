@@ -38,8 +38,8 @@ export function callAt(
 ): Instant | null {
   if (config.mode === 'manual' || holder.kind !== 'member') return null;
   if (role === 'leader' || election !== null) return null;
-  // R25: a site of an older release takes a hand-over for a revoke, and stands only when it is called.
-  if (promise === null && holder.successor !== undefined)
+  // A release ends the promise. After a hand-over, a site of an older release also stands only when it is called (R25).
+  if (promise === null && holder.isReleased)
     return calledAt === null ? now : after(calledAt, config.expireMs);
   if (promise === null) return null;
   const lostAt = after(promise.until, config.acquireAfterMs);

@@ -54,6 +54,7 @@ export function finishStepDown(turn: Turn): void {
     lease: null,
     promise: null,
     holder: { kind: 'member', id: self.id, term: state.term, isReleased: true },
+    calledAt: turn.context.now,
     // The other sites come first; this one stands again only if none of them has taken the ticket.
     plannedElection: config.mode === 'manual' ? null : { at: retryAt, reason: 'reacquire' },
     claims: state.claims.filter((id) => id !== self.id),
@@ -77,6 +78,7 @@ export function onStepDown(turn: Turn, message: PeerMessage): void {
   change(turn, {
     holder: { ...holder, isReleased: true },
     promise: null,
+    calledAt: now,
     plannedElection:
       isSite(context) && config.mode === 'automatic'
         ? { at: after(now, jitterMs(context)), reason: 'step-down' }

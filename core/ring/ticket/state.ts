@@ -124,7 +124,7 @@ export interface TicketState extends DurableTicket {
   readonly election: Election | null;
   /** The next election of this site, and its reason; null at an arbitrator. */
   readonly plannedElection: PlannedElection | null;
-  /** When this member last told the sites that the ticket has lost its holder; null: never. */
+  /** When this member last told the sites that the ticket has lost its holder, or the holder told them itself; null: never. */
   readonly calledAt: Instant | null;
   /** The message to all members whose acks are being counted. */
   readonly round: Round | null;

@@ -68,8 +68,14 @@ export const liveness: CheckerKind = {
     };
     /** Only these may say that their journal is not whole. */
     const harmed = new Set(plan.items.flatMap((item) => (harmsJournal(item) ? item.host : [])));
+    /** The members in each changed booth.conf. */
+    const lists = new Map<string, readonly string[]>();
+    /** A member does not take a site that it has removed for a holder. */
+    const isRefused = (seen: Observation): boolean =>
+      seen.kind === 'arrived' && lists.get(seen.host)?.includes(seen.from) === false;
     const inform = (seen: Observation): void => {
-      if (isHeartbeat(seen)) informed.add(`${seen.host} ${seen.message.ticket}`);
+      if (isHeartbeat(seen) && !isRefused(seen))
+        informed.add(`${seen.host} ${seen.message.ticket}`);
       if (seen.kind !== 'logged' || !harmed.has(seen.host)) return;
       if (seen.event.event === 'abstaining' && seen.event.level === 'warning')
         informed.delete(keyOf(seen));
@@ -141,8 +147,6 @@ export const liveness: CheckerKind = {
     };
     /** `C db`: the last change of that member's booth.conf removed the ticket. */
     const removed = new Set<string>();
-    /** The members in each changed booth.conf. */
-    const lists = new Map<string, readonly string[]>();
     const onFault = (item: PlanItem): void => {
       if (item.kind === 'members') lists.set(item.host, item.ring);
       if (item.kind === 'members' && item.ring.length === 0) noteRemoval(item.host);

@@ -425,4 +425,21 @@ export const grantMutants: readonly Mutant[] = [
     theme: 'granted-while-the-other-was-away',
     checkers: ['liveness'],
   },
+  {
+    name: 'release-remembered-in-silence',
+    rule: 'R15',
+    recreates:
+      'nobody takes a released ticket, because the only site that is left missed its grant',
+    edits: [
+      {
+        file: 'core/ring/ticket/call-for-takeover.ts',
+        find: 'promise === null && holder.isReleased',
+        replace: 'promise === null && holder.successor !== undefined',
+      },
+    ],
+    scenarios: ['released-while-the-other-was-away'],
+    seeds: 10,
+    theme: 'released-while-the-other-was-away',
+    checkers: ['liveness'],
+  },
 ];

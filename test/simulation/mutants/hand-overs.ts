@@ -44,8 +44,8 @@ export const handOverMutants: readonly Mutant[] = [
     edits: [
       edit(
         'ring/ticket/call-for-takeover',
-        'promise === null && holder.successor !== undefined',
-        'false',
+        'promise === null && holder.isReleased',
+        'promise === null && holder.isReleased && holder.successor === undefined',
       ),
     ],
     rule: 'R25',

@@ -92,6 +92,22 @@ export const memberScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'released-while-the-other-was-away',
+    story:
+      'An operator grants a revoked ticket while the other site is cut off. The holder releases it at a shutdown, and never ' +
+      'returns. No promise is left that could expire, but the arbitrator must still tell the other site of the grant.',
+    plan: planOf({
+      items: [
+        grant('A'),
+        revoke('A', 40_000),
+        cut('B', 'AC', 45_000, 3 * LEASE_MS),
+        grant('A', 50_000),
+        { atMs: 150_000, kind: 'shutdown', host: 'A', forMs: LEASE_MS },
+        gone('A', 180_000),
+      ],
+    }),
+  },
+  {
     name: 'ring-of-one-grows',
     story:
       'A site that is a ring by itself gets a second site, then an arbitrator, and dies: the new site takes the ticket over.',
