@@ -110,6 +110,37 @@ describeWith(needs, 'a ring of real daemons', () => {
   );
 
   test.concurrent(
+    'a site that missed the grant after a revoke takes over from a holder that released the ticket and died',
+    () =>
+      play(
+        async ({ ring, holder, other, arbitrator }) => {
+          const untilUnheld = (member: ChaosMember) =>
+            waitUntil(
+              `${member.name} to name no holder`,
+              async () => (await ring.leaderAt(member))?.toLowerCase() === 'none',
+              PATIENT,
+            );
+          expect((await ring.ask('revoke', holder.name)).outcome).toBe('done');
+          await untilUnheld(other);
+          await untilStopped(ring, holder);
+          await other.host.cutOff();
+          expect((await ring.ask('grant', holder.name)).outcome).toBe('done');
+          await untilRunning(ring, holder);
+          // The release ends the arbitrator's promise, so nothing is left that could expire.
+          await holder.host.writeConfiguration('sick', '');
+          await untilStopped(ring, holder);
+          await untilUnheld(arbitrator);
+          await holder.killDaemon();
+          await other.host.heal();
+          await waitForLeader(ring, other.name, [other, arbitrator]);
+          await untilRunning(ring, other);
+        },
+        { ...slow, handler: '#!/bin/sh\n[ ! -e /etc/booth/sick ]\n' },
+      ),
+    LIMIT_MS,
+  );
+
+  test.concurrent(
     'delayed acks',
     () =>
       play(async ({ ring, holder, other, arbitrator }) => {
