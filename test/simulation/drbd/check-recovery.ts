@@ -35,7 +35,8 @@ export function checkRecovery({ ring, ticket, sites, reach, ledger }: DrbdRun, s
   /** drbd.md: a site that is behind does not take over, and neither does a disk that has not met the other one since it was attached. */
   const mayServe = (site: Site): boolean => {
     const { disk, platter, isUncompared } = site.node;
-    const isCurrent = disk === 'UpToDate' && (!isUncompared || sites.some(isBehind));
+    const hasMet = !isUncompared || site.notes.isConfirmed;
+    const isCurrent = disk === 'UpToDate' && (hasMet || sites.some(isBehind));
     const isKnown = isCurrent || (disk === 'Consistent' && site.notes.isIntact);
     return (
       isKnown &&

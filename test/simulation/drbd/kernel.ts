@@ -46,7 +46,7 @@ export interface Node {
   peerDisk: Disk | null;
   link: 'StandAlone' | 'Connecting' | 'Connected';
   discards: boolean;
-  /** Its disk has not met the other one since it was attached. */
+  /** Its disk has not met the other one since it was attached, or only after that one had failed. */
   isUncompared: boolean;
   /** The generation that a primary without a disk serves. */
   exposed: Chain | null;
@@ -289,7 +289,8 @@ function compare(pair: Pair, target: Node | null): void {
   }
   for (const node of pair.nodes) {
     if (node.disk === 'Consistent' || node.disk === 'Outdated') node.disk = 'UpToDate';
-    if (hasDisk(pair.peerOf(node))) node.isUncompared = false;
+    const peer = pair.peerOf(node);
+    if (hasDisk(peer) && !peer.platter.isBroken) node.isUncompared = false;
   }
   settle(pair);
 }
