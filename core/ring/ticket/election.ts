@@ -208,10 +208,20 @@ export function countVote(turn: Turn, message: PeerMessage): void {
   if (election.votes.some(({ voter }) => voter === message.from)) return;
   const { isSure } = message.handover;
   const votes = [...election.votes, { voter: message.from, candidate: message.leader, isSure }];
-  if (message.leader !== turn.context.self.id) change(turn, { isTermContested: true });
+  const isSplit = message.leader !== turn.context.self.id;
+  if (isSplit) change(turn, { isTermContested: true });
   change(turn, { election: { ...election, votes } });
-  evaluateElection(turn);
+  if (isSplit && isFirstTryOfMove(turn.state))
+    loseElection(turn, election.term, `${nameOf(turn.context, message.from)} has voted before`);
+  else evaluateElection(turn);
 }
+
+/**
+ * The service is stopped, and no other site stands. A vote for one, or a higher term, is left from an earlier election, as of a site that
+ * was cut off. A new term at once is then quicker than a pause, or than the wait for a member that may be down.
+ */
+const isFirstTryOfMove = ({ grantRequest, failedElections }: TicketState): boolean =>
+  grantRequest?.isHandedOver === true && failedElections === 0;
 
 /** Counts a refusal; `validForMs` says how long the promise of that member lasts, 0 if it has none. */
 export function countRefusal(turn: Turn, message: PeerMessage): void {
@@ -270,6 +280,7 @@ export function loseElection(turn: Turn, closedTerm: number | null, why: string)
   const { config, now } = turn.context;
   const term = Math.max(turn.state.term, closedTerm ?? 0);
   const isTermNew = term > turn.state.term;
+  const isUrgent = closedTerm !== null && isFirstTryOfMove(turn.state);
   change(turn, {
     role: 'follower',
     election: null,
@@ -291,7 +302,7 @@ export function loseElection(turn: Turn, closedTerm: number | null, why: string)
       ...(isUnanswered ? { reason: 'reacquire' } : {}),
     });
   if (election.reason === 'admin' && grantRequest === null) return;
-  const retryAt = retryMoment(turn, election, closedTerm !== null);
+  const retryAt = isUrgent ? now : retryMoment(turn, election, closedTerm !== null);
   change(turn, { plannedElection: { at: retryAt, reason: election.reason } });
   tell(turn, turn.state.failedElections > QUIET_AFTER_FAILURES ? 'debug' : 'info', {
     event: 'election-lost',

@@ -57,6 +57,38 @@ describe('R4 one vote per term', () => {
   });
 });
 
+describe.each([
+  ['a vote for another site', (term) => ({ command: 'vote-for', leader: B.id, term })],
+  ['a closed term', (term) => ({ command: 'rejected', result: 'term-outdated', term })],
+] as const)('R4 a candidate that hears of %s while a member is silent', (_what, answerIn) => {
+  const standing = (isHandedOver: boolean) => {
+    const on = bench();
+    startFresh(on);
+    on.give({
+      kind: 'grant',
+      request: 1,
+      isForced: false,
+      isWaitingForCommit: false,
+      isHandedOver,
+    });
+    const termsAskedAfter = (term: number) => {
+      const effects = [...on.hear(B, { ...answerIn(term), request: 'req-vote' }), ...on.wait(0)];
+      return sent(effects, 'req-vote').map((message) => message.term);
+    };
+    return termsAskedAfter;
+  };
+
+  test('asks again at once in a move, but only once', () => {
+    const termsAskedAfter = standing(true);
+    expect(termsAskedAfter(1)).toEqual([2]);
+    expect(termsAskedAfter(2)).toEqual([]);
+  });
+
+  test('waits in any other election, because it may have a rival', () => {
+    expect(standing(false)(1)).toEqual([]);
+  });
+});
+
 describe('R5 no vote under a live promise', () => {
   test('R5 another candidate is refused until the promise ends, whatever its term', () => {
     const on = following({ self: C });
