@@ -3,7 +3,7 @@ import type { TicketConfig } from '../config/model.ts';
 import { areNeighbours } from '../config/locations.ts';
 import { isWitness } from '../config/witness-address.ts';
 import { databaseTroubles } from '../report/database-troubles.ts';
-import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
+import { longestElectionMs, splitVoteMs } from '../ticket/election-retry.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
 import { shortestLeaseMs } from '../ticket/lease-times.ts';
 import { allBehindText, copyOf, refusalsOfRing } from './copies.ts';

@@ -16,7 +16,7 @@ import {
   persistRenewal,
   tell,
 } from './turn.ts';
-import { longestElectionMs } from './election.ts';
+import { longestElectionMs } from './election-retry.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import { leaseEnd, leftMs, nextRenewal, surrenderAt, valuesOfRound } from './lease-times.ts';

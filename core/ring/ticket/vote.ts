@@ -16,7 +16,8 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { abandonElection, longestElectionMs } from './election.ts';
+import { abandonElection } from './election.ts';
+import { longestElectionMs } from './election-retry.ts';
 import { isUnawareAndBehind } from './copies.ts';
 import { planFailover } from './election-times.ts';
 import type { PeerMessage } from './input.ts';
