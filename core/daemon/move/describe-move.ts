@@ -33,10 +33,14 @@ export const reportedMove = (move: OperationDocument, epochMs: number): MoveUnde
 
 const fieldsOf = ({ ticket, from, to, user }: MoveOrder) => ({ ticket, from, to, user });
 
-export function logMoveStart(log: Log, order: MoveOrder): void {
+export function logMoveStart(log: Log, { order, returning }: MoveState): void {
   const { ticket, from, to, user } = order;
-  const message = `${ticket}: ${user} started a move from ${from} to ${to}`;
-  log.write({ level: 'info', event: 'move-begun', message, fields: fieldsOf(order) });
+  const isResumed = returning !== null;
+  const message = isResumed
+    ? `${ticket}: ${user} had started a move from ${from} to ${to} before this daemon was restarted; checking where the ticket is now`
+    : `${ticket}: ${user} started a move from ${from} to ${to}`;
+  const fields = { ...fieldsOf(order), isResumed };
+  log.write({ level: 'info', event: 'move-begun', message, fields });
 }
 
 /** `term`: the present one of the ticket; null: this ring no longer has the ticket. */

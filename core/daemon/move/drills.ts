@@ -24,15 +24,13 @@ export type DrillWorld = Omit<DrillPorts, 'keep'> & {
 
 /** Continues the drills that an earlier daemon has left; resolves when they are read. */
 export async function ringDrills(world: DrillWorld): Promise<Drills> {
-  const { log, moment } = world;
-  const file = savedList(world.file, readDrillRecord);
+  const { moment } = world;
+  const file = savedList(world, readDrillRecord);
   const book: Book = { world, runs: new Map(), file };
   world.changes.listen(() => {
     for (const run of book.runs.values()) run.changed();
   });
-  const left = await file.read();
-  if (!left.ok) logProblem(log, left.error);
-  for (const record of left.ok ? left.value : []) start(book, resumeDrill(record, moment().now));
+  for (const record of await file.read()) start(book, resumeDrill(record, moment().now));
   return {
     begin: (wanted) => begin(book, wanted),
     all: () => [...book.runs.values()].map((run) => run.now()),
@@ -77,7 +75,7 @@ async function begin(book: Book, wanted: WantedDrill): Promise<Result<Begun, Pro
     return err(problem('change-too-many', message));
   }
   const run = start(book, newDrill(orderOf(wanted, { home, to }, book), book.world.moment().now));
-  const saved = await save(book);
+  const saved = await book.file.write(recordsOf(book));
   if (saved.ok) return ok(run);
   run.cancel(saved.error.message);
   return saved;
@@ -102,11 +100,7 @@ function orderOf(
 
 function start(book: Book, state: DrillState): DrillRun {
   const { log } = book.world;
-  const keep = async (): Promise<void> => {
-    const saved = await save(book);
-    // A drill under way continues: stopping half-way would be worse.
-    if (!saved.ok) logProblem(log, saved.error);
-  };
+  const keep = (): Promise<void> => book.file.keep(() => recordsOf(book));
   const run = runDrill(state, { ...book.world, keep });
   book.runs.set(state.order.id, run);
   void run.ended.then(() => {
@@ -117,8 +111,8 @@ function start(book: Book, state: DrillState): DrillRun {
   return run;
 }
 
-const save = ({ runs, file }: Book): Promise<Result<null, Problem>> =>
-  file.write([...runs.values()].flatMap((run) => drillRecordOf(run.state()) ?? []));
+const recordsOf = ({ runs }: Book): readonly DrillRecord[] =>
+  [...runs.values()].flatMap((run) => drillRecordOf(run.state()) ?? []);
 
 function logDrillEnd(log: Log, state: DrillState): void {
   const { order, stage } = state;
@@ -135,7 +129,3 @@ function logDrillEnd(log: Log, state: DrillState): void {
     fields: { ticket, from: home, to, user, outcome, isTargetMet: isTargetMet(state) },
   });
 }
-
-const logProblem = (log: Log, { code, message }: Problem): void => {
-  log.write({ level: 'warning', event: code, message, fields: {} });
-};

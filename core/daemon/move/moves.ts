@@ -31,15 +31,12 @@ export interface MoveWorld extends PlanWorld {
 
 /** Continues the moves that an earlier daemon has left; resolves when they are read. */
 export async function ringMoves(world: MoveWorld): Promise<Moves> {
-  const { log } = world;
-  const file = savedList(world.file, readRecord);
+  const file = savedList(world, readRecord);
   const book: Book = { world, runs: new Map(), beginning: new Set(), file };
   world.changes.listen(() => {
     for (const run of underWay(book)) run.changed();
   });
-  const left = await file.read();
-  if (!left.ok) logProblem(log, left.error);
-  for (const record of left.ok ? left.value : []) {
+  for (const record of await file.read()) {
     const { now, epochMs } = world.moment();
     start(book, resumeMove(record, { nowMs: now, epochMs }));
   }
@@ -92,7 +89,7 @@ async function begin(book: Book, wanted: WantedMove): Promise<Result<Begun, Prob
     return err(problem('change-too-many', message));
   }
   const state = newMove(order.value, book.world.moment().now);
-  const records = [...underWay(book).map((run) => recordOf(run.state())), recordOf(state)];
+  const records = [...recordsOf(book), recordOf(state)];
   book.beginning.add(wanted.ticket);
   const written = await book.file.write(records);
   book.beginning.delete(wanted.ticket);
@@ -135,10 +132,10 @@ function start(book: Book, state: MoveState): MoveRun {
     ...book.world,
     ask: moveRequests(settings, log),
     dial: (site, request) => settings.dial(reachable(settings, site), request),
-    keep: () => save(book),
+    keep: () => book.file.keep(() => recordsOf(book)),
   });
   book.runs.set(order.id, run);
-  logMoveStart(log, order);
+  logMoveStart(log, state);
   book.world.changes.note();
   void run.ended.then(() => {
     const holder = holderOf(member, order.ticket, moment());
@@ -149,17 +146,10 @@ function start(book: Book, state: MoveState): MoveRun {
   return run;
 }
 
-/** A failure is only logged: the move continues, because stopping half-way would be worse. */
-async function save(book: Book): Promise<void> {
-  const written = await book.file.write(underWay(book).map((run) => recordOf(run.state())));
-  if (!written.ok) logProblem(book.world.log, written.error);
-}
+const recordsOf = (book: Book): readonly MoveRecord[] =>
+  underWay(book).map((run) => recordOf(run.state()));
 
 const begunOf = (run: MoveRun): Begun => ({
   now: () => moveDocument(run.state()),
   ended: run.ended,
 });
-
-const logProblem = (log: Log, { code, message }: Problem): void => {
-  log.write({ level: 'warning', event: code, message, fields: {} });
-};

@@ -35,7 +35,8 @@ export const moves: CheckerKind = {
       for (const move of open.values()) move.isDisturbed = true;
     };
 
-    function onBegun(host: string, { ticket: name, to, user }: LogEvent['fields']): void {
+    function onBegun(host: string, fields: LogEvent['fields']): void {
+      const { ticket: name, to, user, isResumed } = fields;
       const ticket = String(name);
       const key = `${host} ${ticket}`;
       // A restarted daemon continues its move.
@@ -53,7 +54,8 @@ export const moves: CheckerKind = {
         ...plan.items.map((item) => (item.kind === 'automate' ? item.stableMs : Infinity)),
       );
       const upMs = nowMs() - (startedAtMs.get(host) ?? 0);
-      if (user === 'failback' && upMs * (1 + driftOf(plan)) < stableMs)
+      // A daemon that could not save the end of a move looks at it again. It moves nothing to the target then.
+      if (user === 'failback' && isResumed !== true && upMs * (1 + driftOf(plan)) < stableMs)
         report(`${host} fails ${ticket} back ${String(upMs)} ms after its start`);
       if (user === 'failover' && !plan.items.some(isFault))
         report(`${host} hands ${ticket} over, although nothing has failed`);
