@@ -19,9 +19,13 @@ export const verdict = (state: VerdictState, weight: Severity, text: string): Ve
   text,
 });
 
-/** Without its keeper, a database that runs may be unable to commit. */
+/** Without its keeper, a database that runs may be unable to commit. A keeper that cannot log in finds only some of the causes. */
 export const isUnobserved = (report: SiteTicketReport): boolean =>
-  isUnseen(report) || report.obstacles.some(({ code }) => code === 'keeper-silent');
+  isUnseen(report) ||
+  report.obstacles.some(
+    ({ code }) =>
+      code === 'keeper-silent' || (code === 'keeper-locked-out' && report.resources.every(isUp)),
+  );
 
 /** A site without a cluster never has resources, and does not report that as a problem. */
 export const isUntied = (report: SiteTicketReport | undefined): boolean =>

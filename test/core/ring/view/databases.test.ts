@@ -9,11 +9,20 @@ const reporting = (code: string) => ({ ticket: { obstacles: [{ code, message: 'w
 test.each([
   [1, 'record-unsupported', 'unprotected'],
   [1, 'keeper-silent', 'unknown'],
+  [1, 'keeper-locked-out', 'unknown'],
   [2, 'keeper-silent', 'unprotected'],
   [2, 'keeper-locked-out', 'unprotected'],
   [2, 'data-outdated', 'unprotected'],
 ])('if site %i reports %s, the ticket is %s', (site, code, level) => {
   expect(ticketWith({ [site]: reporting(code) })?.level).toBe(level);
+});
+
+test('a holder whose keeper cannot log in is still down if the keeper has found an outage', () => {
+  const resources = [
+    { id: 'postgres-db', state: 'started', isUnpromoted: true, reason: '', wrong: 'is full' },
+  ];
+  const ticket = { ...reporting('keeper-locked-out').ticket, isHeldHere: true, resources };
+  expect(ticketWith({ 1: { ticket } })?.level).toBe('down');
 });
 
 test('the predicted failover includes the outstanding replay, and a site without a report has an unknown role', () => {
