@@ -130,13 +130,24 @@ const isRenewedSince = (
   ticket: TicketConfig,
 ): boolean => expiresEpochSecs * 1000 + ROUNDING_MS - leaseSpanMs(ticket) >= startedEpochMs;
 
+/** In a ring of one, no other member could say who has held the ticket last, and none could have revoked it. */
+const hasHeldAlone = (
+  { config, memory }: Elsewhere,
+  ticket: TicketConfig,
+  { expiresEpochSecs }: ClusterTicket,
+): boolean =>
+  config.members.length === 1 &&
+  memory?.lists?.isChanging === false &&
+  isRenewedSince(memory, expiresEpochSecs ?? 0, ticket);
+
 /** The votes and promises in the journal of this node still bind, but only the cluster knows whether the site holds the ticket. */
 function fromCluster(
   journal: Recollection,
   ticket: TicketConfig,
-  { self, stops, memory }: Elsewhere,
+  site: Elsewhere,
   moment: Moment,
 ): DurableTicket {
+  const { self, stops, memory } = site;
   const remembered = journal.tickets.get(ticket.name) ?? initialDurable;
   const known = journal.isSameBoot ? remembered : countedAnew(remembered, moment.now);
   // Another node has run the ticket since: neither an old "stopped" nor an old freeze is true any more.
@@ -159,7 +170,8 @@ function fromCluster(
       ? { ...forgotten, term, holder, isManual: true }
       : forgotten;
   const times = storedLease(stored, ticket, stops.get(ticket.name) ?? null, moment);
-  if (times === null) return forgotten;
+  if (times === null)
+    return hasHeldAlone(site, ticket, stored) ? { ...forgotten, term, holder } : forgotten;
   const since = stored.term ?? term;
   return {
     ...forgotten,

@@ -142,6 +142,22 @@ describe('after a crash', () => {
     expect(record?.lease?.stopAt).toBe(moment.now + 4001);
   });
 
+  const alone = ringConfig(1, 0, ['expire = 60', 'timeout = 1']);
+  const single = { ...crashed, lists: listsAfter(null, alone.members) };
+  const shrinking = { ...crashed, lists: listsAfter(listsAfter(null, [self, other]), [self]) };
+  const later = { ...single, startedEpochMs: moment.epochMs };
+
+  test.each<[string, string, Partial<Elsewhere>]>([
+    ['a ring of one', 'member', { config: alone, memory: single }],
+    ['a larger ring', 'unknown', {}],
+    ['a ring whose other site is being removed', 'unknown', { config: alone, memory: shrinking }],
+    ['a ring whose last daemon has not renewed it', 'unknown', { config: alone, memory: later }],
+    ['a ring without an earlier daemon', 'unknown', { config: alone, memory: null }],
+  ])('with an expired lease in %s, the last holder is: %s', (_, kind, site) => {
+    const expired = stored({ expiresEpochSecs: moment.epochMs / 1000 - 5 });
+    expect(onNewNode(expired, site).record).toMatchObject({ holder: { kind }, lease: null });
+  });
+
   test('unknown stops are not taken for zero', () => {
     expect(onNewNode(stored(), { stops: new Map() }).record?.lease?.stopMs).toBe(Infinity);
   });
