@@ -5,7 +5,7 @@
 import type { Observation } from '../../../site/simulation/observation.ts';
 import type { PlanItem } from '../../../site/simulation/plan.ts';
 import { isStandbyRequest, type CheckerKind } from './checker.ts';
-import { witnessDelayMs } from './witness-delay.ts';
+import { isStoreTooSlow, witnessDelayMs } from './witness-delay.ts';
 
 /** The notice of the stop, the revoke and the grant, each over a new connection and after a check of both sites; then the election and its heartbeat. */
 const ROUND_TRIPS = 14;
@@ -25,7 +25,8 @@ export const routineWork: CheckerKind = {
   name: 'routine-work',
   create: ({ plan, nowMs, after, hosts, report, measure }) => {
     const [ticket] = plan.tickets;
-    if (plan.isRoutine !== true || ticket === undefined) return { observe: () => undefined };
+    if (plan.isRoutine !== true || ticket === undefined || isStoreTooSlow(plan, ticket.timeoutMs))
+      return { observe: () => undefined };
     const hasPacemaker = hosts.some(({ isPacemaker }) => isPacemaker);
     // Two sites are a quorum by themselves. With more, the revoke, the vote and the heartbeat may need the witness.
     const witnessMs = hosts.filter(({ isSite }) => isSite).length > 2 ? witnessDelayMs(plan, 3) : 0;

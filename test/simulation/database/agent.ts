@@ -32,6 +32,8 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
   const { time } = world.ring;
   let supervisor = newSupervisorMemory;
   let action: { readonly role: string; readonly end: (isDone: boolean) => void } | null = null;
+  /** After a failed demote or stop, the real agent's monitor reports that the server has ended. */
+  let isStopUnfinished = false;
   const hasFailed = (): boolean =>
     agent.keeper?.isAlive === true && Boolean(agent.keeper.last?.memory.failure);
   const onStep = (): void => {
@@ -46,7 +48,7 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
     });
   };
   const beginStandby = (): void => {
-    [agent.phase, supervisor] = ['standby', newSupervisorMemory];
+    [agent.phase, supervisor, isStopUnfinished] = ['standby', newSupervisorMemory, false];
     renewKeeper();
   };
   const supervise = (): void => {
@@ -90,16 +92,18 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
       return () => {
         if (kind === 'demote') beginStandby();
         else if (!site.isDown) renewKeeper();
+        isStopUnfinished = hostOf(world.ring, site.name).service.stopFaults > 0;
       };
     },
     kill: () => {
       action?.end(false);
       endKeeper(agent);
+      isStopUnfinished = false;
       [agent.keeper, agent.phase, site.process] = [null, 'stopped', null];
     },
     monitor: () => {
       if (agent.keeper === null && !site.isDown) renewKeeper();
-      return !hasFailed();
+      return !hasFailed() && !isStopUnfinished;
     },
     score: () => (agent.keeper?.last?.refusal ? '-INFINITY' : '1000'),
     isDisabled: () => suffers(world, site, 'off'),
