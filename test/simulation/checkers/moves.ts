@@ -18,6 +18,8 @@ export const moves: CheckerKind = {
   name: 'moves',
   create: ({ plan, hosts, nowMs, report, measure }) => {
     const open = new Map<string, Move>();
+    /** Who has ever started which move. Only such a move can be continued. */
+    const started = new Set<string>();
     const siteAt = (address: unknown) => hosts.find((host) => host.address === address);
     /** By host: when its daemon last started. */
     const startedAtMs = new Map<string, number>();
@@ -39,6 +41,9 @@ export const moves: CheckerKind = {
       const { ticket: name, to, user, isResumed } = fields;
       const ticket = String(name);
       const key = `${host} ${ticket}`;
+      const order = `${key} ${String(to)} ${String(user)}`;
+      const isContinued = isResumed === true && started.has(order);
+      started.add(order);
       // A restarted daemon continues its move.
       if (open.has(key)) return;
       if (open.size > 0) disturb();
@@ -54,8 +59,8 @@ export const moves: CheckerKind = {
         ...plan.items.map((item) => (item.kind === 'automate' ? item.stableMs : Infinity)),
       );
       const upMs = nowMs() - (startedAtMs.get(host) ?? 0);
-      // A daemon that could not save the end of a move looks at it again. It moves nothing to the target then.
-      if (user === 'failback' && isResumed !== true && upMs * (1 + driftOf(plan)) < stableMs)
+      // tickets.md: the next daemon returns the ticket of an unfinished move, unless it has arrived. That is no new failback.
+      if (user === 'failback' && !isContinued && upMs * (1 + driftOf(plan)) < stableMs)
         report(`${host} fails ${ticket} back ${String(upMs)} ms after its start`);
       if (user === 'failover' && !plan.items.some(isFault))
         report(`${host} hands ${ticket} over, although nothing has failed`);

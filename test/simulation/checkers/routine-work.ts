@@ -25,8 +25,7 @@ export const routineWork: CheckerKind = {
   name: 'routine-work',
   create: ({ plan, nowMs, after, hosts, report, measure }) => {
     const [ticket] = plan.tickets;
-    if (plan.isRoutine !== true || ticket === undefined || isStoreTooSlow(plan, ticket.timeoutMs))
-      return { observe: () => undefined };
+    if (plan.isRoutine !== true || ticket === undefined) return { observe: () => undefined };
     const hasPacemaker = hosts.some(({ isPacemaker }) => isPacemaker);
     // Two sites are a quorum by themselves. With more, the revoke, the vote and the heartbeat may need the witness.
     const witnessMs = hosts.filter(({ isSite }) => isSite).length > 2 ? witnessDelayMs(plan, 3) : 0;
@@ -46,6 +45,9 @@ export const routineWork: CheckerKind = {
         if (isMoving) measure('planned moves', 1);
         holder = host;
         isMoving = false;
+      } else if (isStoreTooSlow(plan, ticket.timeoutMs)) {
+        // Such a store may cost downtime. The token is checked until the first unplanned stop.
+        if (!isMoving) isRoutine = false;
       } else if (!isMoving) report(`${host} stops ${ticket.name} during routine work: ${why}`);
       else if (state === 'stopped') awaitStart(host);
     };
