@@ -47,12 +47,9 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     expect(logged.message).toContain(says);
     await waitUntil('the cost to be kept', () => existsSync(join(first.stateDir, 'revoke-cost')));
     await first.stop();
-    const site = await ring.start(1, withTools);
-    await site.waitForEvent('started');
-    // Nothing can have been measured by now.
-    expect(site.log().find(({ event }) => event === 'cluster-capacity')?.message).toContain(says);
 
-    const local = `self = ${site.address}\nstate-dir = ${site.stateDir}\ncluster = none\n`;
+    // The next daemon measures again, so only now is the stored cost the one in the log.
+    const local = `self = ${first.address}\nstate-dir = ${first.stateDir}\ncluster = none\n`;
     writeFileSync(ring.config.replace('.conf', '.local.conf'), local);
     const geo = (line: string) =>
       runCommand(join(distDirectory, 'geo'), [...line.split(' '), '-c', ring.config]);
@@ -60,6 +57,11 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining(says) });
     expect(checked.stdout).toContain(logged.message);
     expect(checked.stdout).toMatch(/; this site can hold about 20 tickets\)\n$/);
+
+    const site = await ring.start(1, withTools);
+    await site.waitForEvent('started');
+    // Nothing can have been measured by now.
+    expect(site.log().find(({ event }) => event === 'cluster-capacity')?.message).toContain(says);
 
     for (const name of others.slice(0, 20)) {
       const granted = await ask(ring, 1, grantOf(ring, 1, false, name), 60_000);
@@ -71,7 +73,8 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
       stderr: expect.stringContaining('as many tickets as its cluster can revoke'),
     });
     expect(finalResult(await ask(ring, 2, grantOf(ring, 2), 60_000))).toBe('success');
-    expect(await geo(`booth ticket move ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
+    const moved = await geo(`booth ticket move ${TICKET} ${ring.addressOf(1)}`);
+    expect(moved, site.output()).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(`${site.address} holds 20 tickets`),
     });
