@@ -320,6 +320,7 @@ const makeMember = async (
   const life: LifeEvent[] = [];
   const daemons: Daemon[] = [];
   let isStopped = false;
+  let launched = Promise.resolve();
   let programs = plan.dist ?? distDirectory;
   const note = (kind: LifeEvent['kind']): void => void life.push({ atMs: Date.now(), kind });
   const running = (): Daemon | undefined => {
@@ -334,6 +335,12 @@ const makeMember = async (
     isStopped = false;
     await daemon.ended;
   };
+  const launch = async (dist = programs): Promise<void> => {
+    if (running() !== undefined) return;
+    programs = dist;
+    note('run');
+    daemons.push(await startOn(host, plan, programs));
+  };
   return {
     name: host.name,
     role: roleOf(host.name),
@@ -342,12 +349,8 @@ const makeMember = async (
     log: () => daemons.map((one) => one.output()).join('--- started again ---\n'),
     isRunning: () => running() !== undefined,
     isStopped: () => isStopped,
-    start: async (dist = programs) => {
-      if (running() !== undefined) return;
-      programs = dist;
-      note('run');
-      daemons.push(await startOn(host, plan, programs));
-    },
+    // One at a time: with two daemons, one could get the SIGSTOP and the other the SIGCONT.
+    start: (dist) => (launched = launched.then(() => launch(dist))),
     untilServing: async () => {
       const isOver = (): boolean => running()?.output().includes('"event":"started"') ?? true;
       await waitUntil(`${host.name} to serve`, isOver, { timeoutMs: 60_000 });
