@@ -16,18 +16,25 @@ export interface Trait {
   readonly names?: readonly string[];
 }
 
+const SERVER_NAMES: readonly string[] = ['postgres', 'postmaster'];
 export const KEEPER_NAME = 'geobooth-keeper';
 /** The name of a process has at most 15 characters. */
 export const SUPERVISOR_NAME = 'geobooth-superv';
 
+/** Matches the processes of PostgreSQL itself, without those that manage it. */
+export const serverTrait = (pgdata: string): Trait => ({
+  link: 'cwd',
+  path: pgdata,
+  pidFile: join(pgdata, 'postmaster.pid'),
+  names: SERVER_NAMES,
+});
+
 export function traitOf(target: Exclude<KillTarget, { kind: 'unit' }>, runtime: string): Trait {
   if (target.kind === 'postgres')
     return {
-      link: 'cwd',
-      path: target.pgdata,
-      pidFile: join(target.pgdata, 'postmaster.pid'),
+      ...serverTrait(target.pgdata),
       // The keeper could start the server again, through setpriv, and the supervisor could start the keeper.
-      names: ['postgres', 'postmaster', 'setpriv', KEEPER_NAME, SUPERVISOR_NAME],
+      names: [...SERVER_NAMES, 'setpriv', KEEPER_NAME, SUPERVISOR_NAME],
     };
   const state = join(runtime, `geobooth-command-${target.instance}`);
   return { link: 'ns/uts', path: `${state}.uts`, pidFile: `${state}.pid` };

@@ -52,6 +52,29 @@ describeWith(needs, 'a supervised database', () => {
     expect(await hosts.sql(one, 'select pg_postmaster_start_time()')).toBe(started);
   });
 
+  test(
+    'in maintenance mode, a keeper that dies with a new supervisor is replaced',
+    LIMIT,
+    async () => {
+      const started = await hosts.sql(one, 'select pg_postmaster_start_time()');
+      await hosts.say(one, 'geo property set maintenance-mode=true');
+      const [keeper, supervisor] = [await pidOf(one, 'keeper'), await pidOf(one, 'supervisor')];
+      const untilNext = `timeout 60 sh -c 'while grep -q "^${String(supervisor)} " ${NOTES}.supervisor; do :; done'`;
+      await hosts.say(
+        one,
+        `kill -KILL ${String(supervisor)} && ${untilNext} && kill -KILL ${String(keeper)}`,
+      );
+      await waitUntil(
+        'a new keeper',
+        async () => (await pidOf(one, 'keeper')) !== keeper,
+        PATIENCE,
+      );
+      await hosts.say(one, 'geo property set maintenance-mode=false');
+      await inSync();
+      expect(await hosts.sql(one, 'select pg_postmaster_start_time()')).toBe(started);
+    },
+  );
+
   test('a promotion continues with the next keeper', LIMIT, async () => {
     const kill = `timeout 60 sh -c 'until grep -q "^promote " ${NOTES}.phase; do sleep 0.01; done' && kill -KILL $(cat ${NOTES}.keeper)`;
     await Promise.all([hosts.say(two, kill), hosts.say(one, `geo move db ${two}`)]);

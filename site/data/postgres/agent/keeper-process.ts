@@ -5,7 +5,7 @@ import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isKilled, processFile, signal, waitFor } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
-import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
+import { identityOf, KEEPER_NAME, pidsWith, serverTrait } from '../../../io/kill/find-processes.ts';
 import { runtimeFile, readRuntimeFile, writeRuntimeFile, type Place } from './resource.ts';
 
 export const AGENT_NAME = 'geobooth-postgres';
@@ -52,7 +52,7 @@ let starter = '';
 
 /**
  * A kill at the deadline finds a process by its name and its working directory. It misses one that is still starting, so that one must
- * end by itself if its starter has been killed. False: it must end.
+ * end by itself. If its starter or the server still runs once it can be found, no kill has missed it. False: it must end.
  */
 export function becomeFindable(place: Place, name: string): boolean {
   writeFileSync('/proc/self/comm', name);
@@ -61,7 +61,15 @@ export function becomeFindable(place: Place, name: string): boolean {
   if (readRuntimeFile(place, 'phase') !== null && uid !== 0) process.chdir(place.pgdata);
   starter = String(process.pid);
   const parent = Number(process.env['GEOBOOTH_STARTER'] ?? '');
-  return parent === 0 || (process.ppid === parent && !isKilled(parent));
+  return parent === 0 || (process.ppid === parent && !isKilled(parent)) || isServerAlive(place);
+}
+
+/** Searches as the kill does, so it reads nothing from a disk that may be stalled. */
+function isServerAlive({ pgdata }: Place): boolean {
+  const trait = serverTrait(pgdata);
+  const own = identityOf(process.pid, trait);
+  // A process that has just vanished has no pending signal either.
+  return pidsWith(trait, own).some((pid) => !isKilled(pid) && identityOf(pid, trait) === own);
 }
 
 /** Empty: it does not exist. */

@@ -5,18 +5,15 @@ import {
   identityOf,
   PID_FILE_BYTES_MAX,
   pidsWith,
+  serverTrait,
   startTimeOf,
-  traitOf,
 } from '../../../io/kill/find-processes.ts';
 import { readRuntimeFile, writeRuntimeFile, type Resource } from './resource.ts';
 import { closing, openAsOwner, readAll } from '../../../../core/host/owned-files.ts';
 
 /** Notes the server while its lock file names it. Returns its processes if that file is gone. */
 export function lostProcesses(place: Resource): readonly number[] {
-  const trait = {
-    ...traitOf({ kind: 'postgres', pgdata: place.pgdata }, place.runtime),
-    names: ['postgres', 'postmaster'],
-  };
+  const trait = serverTrait(place.pgdata);
   const noted = readRuntimeFile(place, 'server');
   const listed = place.isPresent ? pidIn(place, trait.pidFile) : null;
   const pid = Number.parseInt(noted ?? '', 10);

@@ -1,5 +1,5 @@
-/** The agent, the keeper and the supervisor as real processes. The data directory is empty, so no server runs. */
-import { execFile } from 'node:child_process';
+/** The agent, the keeper and the supervisor as real processes. The data directory is empty, so PostgreSQL does not run. */
+import { execFile, spawn } from 'node:child_process';
 import {
   chownSync,
   existsSync,
@@ -26,6 +26,12 @@ import { waitUntil } from '../../../../support/wait-until.ts';
 const owner = { uid: 65_534, gid: 65_534 };
 const isAlive = (pid: number): boolean => /\) [^Z] /.test(processFile(pid, 'stat'));
 
+/** Holds a supervisor before its first line, while the kill at the deadline cannot find it yet. */
+const HOLD_SUPERVISOR = `
+  const isHeld = () => process.argv[2] === 'supervise' && require('node:fs').existsSync(__dirname + '/hold');
+  while (isHeld()) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+`;
+
 async function makeSite() {
   const { path, remove } = await makeTemporaryDirectory('supervisor');
   const at = (name: string) => join(path, name);
@@ -33,7 +39,9 @@ async function makeSite() {
   for (const name of ['data', 'data.geobooth']) chownSync(at(name), owner.uid, owner.gid);
   // The agent must not find the tools of a cluster on this machine.
   symlinkSync('/usr/bin/flock', at('tools/flock'));
+  writeFileSync(at('hold.cjs'), HOLD_SUPERVISOR);
   const env = {
+    NODE_OPTIONS: `--require "${at('hold.cjs')}"`,
     PATH: at('tools'),
     HA_RSCTMP: at('run'),
     GEOBOOTH_OWNERS: at('owners'),
@@ -50,7 +58,10 @@ async function makeSite() {
   const note = (name: string) => at(`run/geobooth-postgres-db.${name}`);
   const running = (name: 'keeper' | 'supervisor', other = 0) =>
     waitUntil(`a new ${name}`, () => {
-      const pid = Number.parseInt(readFileSync(note(name), 'utf8'), 10);
+      const text = readFileSync(note(name), 'utf8');
+      // A slow action starts a supervisor without a version, which the keeper then replaces.
+      if (text.endsWith(' ')) return false;
+      const pid = Number.parseInt(text, 10);
       return pid !== other && processFile(pid, 'comm').startsWith('geobooth') && pid;
     });
   onTestFinished(async () => {
@@ -59,13 +70,39 @@ async function makeSite() {
     await waitUntil('the end of the keeper', () => !existsSync(note('keeper')));
     await remove();
   });
-  return { at, act, note, running };
+  /** The supervisor and the kill know a server only by its name and its working directory. */
+  const startServer = async () => {
+    symlinkSync('/bin/sleep', at('postgres'));
+    const server = spawn(at('postgres'), ['120'], { cwd: at('data'), argv0: 'sleep' });
+    onTestFinished(() => void server.kill('SIGKILL'));
+    await waitUntil('the server', () => processFile(server.pid ?? 0, 'comm') === 'postgres\n');
+  };
+  const findable = () => {
+    const trait = traitOf({ kind: 'postgres', pgdata: at('data') }, at('run'));
+    return pidsWith(trait, identityIn(statSync(trait.path, { bigint: true })));
+  };
+  return { at, act, note, running, startServer, findable };
+}
+
+async function siteWithStartingSupervisor() {
+  const site = await makeSite();
+  await site.act('start');
+  await site.startServer();
+  const [keeper, first] = [await site.running('keeper'), await site.running('supervisor')];
+  writeFileSync(site.at('hold'), '');
+  process.kill(first, 'SIGKILL');
+  const supervisor = await waitUntil('the next supervisor', () => {
+    const pid = Number.parseInt(readFileSync(site.note('supervisor'), 'utf8'), 10);
+    return pid !== first && pid;
+  });
+  return { ...site, keeper, supervisor, release: () => rmSync(site.at('hold')) };
 }
 
 describeWith(['linux', 'root', 'geobooth-build'], 'without any monitor', () => {
   test('the keeper and the supervisor restart each other, and the kill at the deadline ends both', async () => {
-    const { at, act, running } = await makeSite();
+    const { at, act, running, startServer, findable } = await makeSite();
     await act('start');
+    await startServer();
     const [keeper, supervisor] = [await running('keeper'), await running('supervisor')];
     // The server of an earlier release has no such record.
     const recorded = await waitUntil('the record of the owner', () =>
@@ -79,13 +116,29 @@ describeWith(['linux', 'root', 'geobooth-build'], 'without any monitor', () => {
     );
     process.kill(supervisor, 'SIGKILL');
     const both = [next, await running('supervisor', supervisor)];
-    const trait = traitOf({ kind: 'postgres', pgdata: at('data') }, at('run'));
-    killAll(() => pidsWith(trait, identityIn(statSync(trait.path, { bigint: true }))));
+    killAll(findable);
     await waitUntil('their end', () => !both.some(isAlive));
   }, 60_000);
 
+  test('a supervisor replaces a keeper that has died during its start', async () => {
+    const { running, keeper, supervisor, release } = await siteWithStartingSupervisor();
+    process.kill(keeper, 'SIGKILL');
+    release();
+    await running('keeper', keeper);
+    expect(await running('supervisor')).toBe(supervisor);
+  }, 60_000);
+
+  test('a supervisor that the kill at the deadline has missed ends, and starts no keeper', async () => {
+    const { note, findable, keeper, supervisor, release } = await siteWithStartingSupervisor();
+    killAll(findable);
+    expect(isAlive(supervisor)).toBe(true);
+    release();
+    await waitUntil('its end', () => !isAlive(supervisor));
+    expect(readFileSync(note('keeper'), 'utf8')).toBe(String(keeper));
+  }, 60_000);
+
   test('the keeper of a stopped resource rotates the logs, frees the data, and ends with the release', async () => {
-    const { at, act, running } = await makeSite();
+    const { at, act, running, findable } = await makeSite();
     const logs = ['keeper.log', 'server.log'].map((name) => at(`data.geobooth/${name}`));
     for (const path of [at('booth.conf'), at('data.geobooth/pgpass')]) writeFileSync(path, '');
     for (const path of logs) {
@@ -96,8 +149,7 @@ describeWith(['linux', 'root', 'geobooth-build'], 'without any monitor', () => {
     const both = [await running('keeper'), await running('supervisor')];
     await waitUntil('the rotation', () => logs.every((path) => statSync(path).size < 10_000));
     expect(logs.map((path) => statSync(`${path}.1`).uid)).toEqual([owner.uid, owner.uid]);
-    const trait = traitOf({ kind: 'postgres', pgdata: at('data') }, at('run'));
-    expect(pidsWith(trait, identityIn(statSync(trait.path, { bigint: true })))).toEqual([]);
+    expect(findable()).toEqual([]);
     rmSync(at('data.geobooth/pgpass'));
     await waitUntil('their end', () => !both.some(isAlive));
   }, 60_000);
