@@ -377,7 +377,7 @@ export const codes = {
     'move-under-way': 'The ticket is already being moved.',
     'drill-refused': 'No other site can take the ticket, so there is nothing to rehearse.',
     'drill-under-way': 'Another drill of the ticket is planned or in progress.',
-    'move-not-recorded': '`moves.json` in the state directory cannot be written, so nothing is moved.',
+    'move-not-recorded': '`moves.json` or `drills.json` in the state directory cannot be written, so nothing is moved, or the cancellation of a drill is not saved yet.',
     'move-file-unusable': '`moves.json` cannot be read. Check with `geo status` whether a ticket has no holder.',
     'operation-not-a-move': 'A grant or revoke cannot be cancelled.',
     'move-unwatched': 'The command lost contact with the daemon. The move may continue.',

@@ -2,7 +2,7 @@
  * Moves between two real sites with embedded clusters, judged by what their agents wrote down: whoever
  * is killed at whatever step, the group never runs at both sites, and the ticket ends at one of them.
  */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import type { OperationDocument } from '../../core/api/documents.ts';
@@ -303,7 +303,20 @@ describeWith(['linux', 'geobooth-build'], 'a move', () => {
       expect(second).toMatchObject({ code: 1, stderr: expect.stringContaining('planned already') });
       const calledOff = await geo(['booth', 'drill', TICKET, '--cancel', ...at(ring, 3)]);
       expect(calledOff, calledOff.stderr).toMatchObject({ code: 0 });
+      const file = join(ring.daemonOf(3).stateDir, 'drills.json');
+      expect(readFileSync(file, 'utf8')).not.toContain('"callOff":null');
       expect((await list()).stdout).toContain('the drill did not begin');
+
+      const again = await geo(['booth', 'drill', TICKET, '--at', '03:00', ...at(ring, 3)]);
+      expect(again, again.stderr).toMatchObject({ code: 0 });
+      // Not even root can replace a folder by a file.
+      rmSync(file);
+      mkdirSync(file);
+      const unsaved = await geo(['booth', 'drill', TICKET, '--cancel', ...at(ring, 3)]);
+      expect(unsaved).toMatchObject({ code: 1, stderr: expect.stringContaining(file) });
+      expect((await list()).stdout).not.toContain('to cancel it');
+      rmSync(file, { recursive: true });
+      await waitUntil('the saved cancellation', () => readFileSync(file, 'utf8') === '[]\n');
 
       const path = `/tickets/${TICKET}/drill`;
       const begun = await ask(ring, 3, { method: 'POST', path, body: { stayMs: 3_600_000 } });

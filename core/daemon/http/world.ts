@@ -167,6 +167,9 @@ export interface Drills {
   readonly all: () => readonly OperationDocument[];
   /** null: there is none, or it ended too long ago. */
   readonly find: (id: string) => OperationDocument | null;
-  /** The ticket goes home at once; an ended drill stays as it is. null: unknown drill. */
-  readonly cancel: (id: string, user: string) => OperationDocument | null;
+  /**
+   * The ticket returns at once; an ended drill stays as it is. null: unknown drill. Fails if a planned drill cannot be removed from the
+   * disk, although this daemon no longer starts it.
+   */
+  readonly cancel: (id: string, user: string) => Promise<Result<OperationDocument | null, Problem>>;
 }

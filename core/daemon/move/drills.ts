@@ -1,5 +1,6 @@
 /** Rehearses failovers that are requested over HTTP or are due by the calendar. Planned drills survive a restart. */
 import { randomBytes } from 'node:crypto';
+import type { OperationDocument } from '../../api/documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { DRILL_STAY_MS } from '../../ring/config/drill-date.ts';
 import type { Log } from '../../ring/member/ports.ts';
@@ -35,11 +36,7 @@ export async function ringDrills(world: DrillWorld): Promise<Drills> {
     begin: (wanted) => begin(book, wanted),
     all: () => [...book.runs.values()].map((run) => run.now()),
     find: (id) => book.runs.get(id)?.now() ?? null,
-    cancel: (id, user) => {
-      const run = book.runs.get(id);
-      run?.cancel(`cancelled by ${user}`);
-      return run?.now() ?? null;
-    },
+    cancel: (id, user) => cancel(book, id, user),
   };
 }
 
@@ -79,6 +76,23 @@ async function begin(book: Book, wanted: WantedDrill): Promise<Result<Begun, Pro
   if (saved.ok) return ok(run);
   run.cancel(saved.error.message);
   return saved;
+}
+
+async function cancel(
+  book: Book,
+  id: string,
+  user: string,
+): Promise<Result<OperationDocument | null, Problem>> {
+  const run = book.runs.get(id);
+  if (run === undefined) return ok(null);
+  run.cancel(`cancelled by ${user}`);
+  const { ticket, state, steps = [] } = run.now();
+  // The next daemon ends a drill that has begun anyway, and needs its record to move the ticket back.
+  if (state === 'under-way' || steps.length > 0) return ok(run.now());
+  const saved = await book.file.write(recordsOf(book).filter(({ order }) => order.id !== id));
+  if (saved.ok) return ok(run.now());
+  const message = `the drill of ${ticket} is cancelled, but may be planned again if the daemon restarts: ${saved.error.message}. Make that file writable; the daemon then saves the cancellation automatically`;
+  return err(problem(saved.error.code, message));
 }
 
 function orderOf(

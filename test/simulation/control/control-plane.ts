@@ -139,8 +139,13 @@ export function runControlPlanes(
       ? started.moves.begin(wanted)
       : started.drills.begin({ ...wanted, stayMs: act.stayMs }));
     if (begun.ok && act.cancelAfterMs !== undefined)
-      defer?.(act.cancelAfterMs, () =>
-        started[act.kind === 'move' ? 'moves' : 'drills'].cancel(begun.value.now().id, 'operator'),
+      defer?.(
+        act.cancelAfterMs,
+        () =>
+          void started[act.kind === 'move' ? 'moves' : 'drills'].cancel(
+            begun.value.now().id,
+            'operator',
+          ),
       );
   }
 

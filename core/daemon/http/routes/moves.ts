@@ -49,11 +49,14 @@ export function addMoveRoutes(app: RoutedApp, world: ApiWorld): void {
   });
   app.route({
     ...optionsOf(routes.cancel),
-    handler: (request, reply) => {
+    handler: async (request, reply) => {
       const { id } = request.params;
       const user = nameOf(request.caller);
-      const cancelled = moves.cancel(id, `cancelled by ${user}`) ?? drills.cancel(id, user);
-      if (cancelled !== null) return reply.send(cancelled);
+      const move = moves.cancel(id, `cancelled by ${user}`);
+      if (move !== null) return reply.send(move);
+      const drill = await drills.cancel(id, user);
+      if (!drill.ok) return sendRefusal(reply, drill.error);
+      if (drill.value !== null) return reply.send(drill.value);
       if (changes.find(id) === null) return sendUnknownOperation(reply);
       const message = 'only a move or a drill can be cancelled; to undo a grant, revoke the ticket';
       sendProblem(reply, 409, 'operation-not-a-move', message);

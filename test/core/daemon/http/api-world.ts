@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { instantOf } from '../../../../core/base/instant.ts';
 import type { LogEvent } from '../../../../core/base/log-event.ts';
-import { problem, err } from '../../../../core/base/problem.ts';
+import { problem, err, ok } from '../../../../core/base/problem.ts';
 import { configFiles } from '../../../../core/daemon/http/config-files.ts';
 import { eventFeed } from '../../../../core/daemon/http/event-feed.ts';
 import {
@@ -45,7 +45,7 @@ const noMoves: Moves = {
 const noDrills: ApiWorld['drills'] = {
   begin: () => Promise.resolve(err(problem('ticket-unknown', 'none of ours'))),
   find: () => null,
-  cancel: () => null,
+  cancel: () => Promise.resolve(ok(null)),
   all: () => [],
   dates: () => [],
 };
