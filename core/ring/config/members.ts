@@ -146,6 +146,13 @@ const isNumeric = (text: string): boolean =>
 
 /** How to correct a text that is almost an address. */
 function addressHint(value: string): string {
+  // This comes first, because the other hints repeat parts of the value as they are.
+  if (/[^ -~]/.test(value)) {
+    const visible = value.replaceAll(/[^!-~]/g, '');
+    return parseAddress(visible) === null
+      ? ''
+      : `: it has an invisible character, as text from web pages does; delete the value, and type ${visible}`;
+  }
   const bracketed = /^\[(.*)\](?::[0-9]+)?$/.exec(value)?.[1];
   if (bracketed !== undefined && parseAddress(bracketed) !== null) {
     return `: write ${bracketed} without brackets, and port = NUMBER on a line before it`;
@@ -153,10 +160,6 @@ function addressHint(value: string): string {
   const withPort = /^([^:]+):[0-9]+$/.exec(value)?.[1];
   if (withPort !== undefined) {
     return `: write ${withPort} here, and port = NUMBER on a line before it`;
-  }
-  const visible = value.replaceAll(/[^!-~]/g, '');
-  if (/[^ -~]/.test(value) && parseAddress(visible) !== null) {
-    return `: it has an invisible character, as text from web pages does; delete the value, and type ${visible}`;
   }
   return value.trim() !== value ? ': remove the spaces inside the quotes' : '';
 }

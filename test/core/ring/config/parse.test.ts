@@ -304,6 +304,13 @@ describe('problems', () => {
     for (const { message } of problems) expect(message).toMatch(/^[^\p{Cc}\p{Cf}]+$/u);
   });
 
+  test.each(['\u000f:1', '\u001b[2J:9929', '\u200b10.0.0.9:9929', '[fe80::1%\u001b]'])(
+    'the hint for the address %j has no control character',
+    (value) => {
+      expect(parse(`${RING}site = ${value}`).problems[0]?.message).toMatch(/^[^\p{Cc}\p{Cf}]+$/u);
+    },
+  );
+
   test('more than a thousand are counted, and an error among them still counts', () => {
     const { config, problems } = parse(`${RING}${'site-user = x\n'.repeat(2000)}foo = 1\n`);
     expect(config).toBeNull();
