@@ -40,6 +40,8 @@ export interface ServiceModel {
   /** Returns the function to call when the action ends. */
   readonly lower: (action: 'demote' | 'stop') => () => void;
   readonly kill: () => void;
+  /** Kills a running promotion, after which a probe finds the service unpromoted. False: none runs. Absent: it continues. */
+  readonly interruptPromotion?: () => boolean;
   /** False: the service has failed. */
   readonly monitor: () => boolean;
   readonly score: () => string;

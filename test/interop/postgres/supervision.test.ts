@@ -82,6 +82,29 @@ describeWith(needs, 'a supervised database', () => {
     expect(await inSync()).not.toContain('cannot be promoted');
   });
 
+  test('the next daemon repeats a promotion that has not finished', LIMIT, async () => {
+    await hosts.say(two, `geo move db ${one}`);
+    await inSync();
+    const keeper = String(await pidOf(two, 'keeper'));
+    const phase = () => hosts.say(two, `cat ${NOTES}.phase`);
+    const interrupt = async () => {
+      await hosts.say(
+        two,
+        `timeout 60 sh -c 'until grep -q "^promote " ${NOTES}.phase; do :; done' && kill -STOP ${keeper}`,
+      );
+      const first = await phase();
+      await hosts.say(two, `kill -KILL $(grep -oP 'booth_pid=\\K\\d+' /run/booth/booth.pid)`);
+      await hosts.say(two, 'geo booth start');
+      await waitUntil('the next action', async () => (await phase()) !== first, PATIENCE);
+      expect(await phase()).toMatch(/^promote \d+$/);
+      expect((await hosts.run(two, 'geo status')).stdout).not.toContain('up at');
+      await hosts.say(two, `kill -CONT ${keeper}`);
+    };
+    await Promise.all([interrupt(), hosts.run(one, `geo move db ${two}`)]);
+    await hosts.nextCommit(two);
+    await inSync();
+  });
+
   test('the ticket finds the site that is repaired after both have failed', LIMIT, async () => {
     const typo = '$(echo /etc/postgresql/*/main/conf.d)/typo.conf';
     for (const site of sites) await hosts.say(site, `echo 'work_mme = 8MB' >${typo}`);

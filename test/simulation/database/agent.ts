@@ -101,6 +101,11 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
       isStopUnfinished = false;
       [agent.keeper, agent.phase, site.process] = [null, 'stopped', null];
     },
+    interruptPromotion: () => {
+      if (action?.role !== 'primary') return false;
+      action.end(false);
+      return true;
+    },
     monitor: () => {
       if (agent.keeper === null && !site.isDown) renewKeeper();
       return !hasFailed() && !isStopUnfinished;

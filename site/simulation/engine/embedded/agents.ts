@@ -27,6 +27,8 @@ export interface Agents {
   readonly noteGranted: (ticket: string) => void;
   /** Somebody starts the service without the cluster. */
   readonly startByHand: (ticket: string) => void;
+  /** A new daemon ends the promotion that a dead one has left running. */
+  readonly endOrphans: () => void;
   /** The machine is off, and every service with it. */
   readonly powerOff: () => void;
   /** Ends the services that may be killed, and returns their resources. Agents that wait for them succeed. */
@@ -119,6 +121,7 @@ export function createAgents(scene: AgentsScene): Agents {
     startByHand: (ticket) => {
       raise(scene, serviceOf(ticket), settings().lossPolicy === null ? 'started' : 'promoted');
     },
+    endOrphans: () => services.forEach((service) => interruptPromotion(scene, service)),
     powerOff: () => services.forEach((service) => endAtOnce(scene, service, 'the machine is off')),
     kill: (stops) =>
       stops
@@ -150,6 +153,13 @@ function outcomeOf(
   const score = { name: `master-${resourceOf(ticket)}`, value: model?.score() ?? '100' };
   const attributes = lossPolicy === null ? [] : [score];
   return { status, returnCode, exitReason: '', output: '', execMs: 0, attributes };
+}
+
+function interruptPromotion(scene: AgentsScene, service: Service): void {
+  if (scene.settings().model?.interruptPromotion?.() !== true) return;
+  service.role = 'started';
+  if (!needsTicket(scene, service.role))
+    become(scene, service, 'stopped', 'its promotion was killed');
 }
 
 function killService(scene: AgentsScene, service: Service): void {

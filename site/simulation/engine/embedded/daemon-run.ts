@@ -85,6 +85,7 @@ export function runEmbedded(
     clock.setAlarm(nextWakeAt(state, moment()), wake);
   };
   const execute = createExecutor(machine, { commits, attributes, listeners, send, later, log });
+  machine.agents.endOrphans();
   const first = startEmbedded({ document, node: NODE, run: 'sim', isGuarded: true }, moment());
   let { state } = first;
   perform(first);
