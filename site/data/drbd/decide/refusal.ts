@@ -107,5 +107,6 @@ function doubtAbout(drbd: DrbdState, facts: KeeperFacts): string | null {
   if (isIntact || isConfirmed(drbd, facts)) return null;
   if (ring.floor === floorWithout(ring.self.address))
     return 'the service has run on after this disk had failed';
-  return isLastCopy(ring, facts) ? null : NOT_COMPARED;
+  // The disks may have met only between two rounds, or before the keeper had started.
+  return drbd.isResyncSource || isLastCopy(ring, facts) ? null : NOT_COMPARED;
 }

@@ -14,6 +14,11 @@ export interface DrbdState {
   readonly disk: Disk;
   /** null: unknown. */
   readonly peerDisk: Disk | null;
+  /**
+   * Each volume is up to date here, and was inconsistent at the peer when they last met. DRBD keeps that state of the peer when the link
+   * breaks, but an attach restores it from the disk only as `Outdated`.
+   */
+  readonly isResyncSource: boolean;
   /** Each volume is up to date here, or at the connected peer. */
   readonly hasData: boolean;
   readonly volumes: readonly Volume[];
@@ -84,6 +89,9 @@ export function stateIn(text: string): DrbdState | null {
     link: isConnected ? 'connected' : connection === 'StandAlone' ? 'alone' : 'waiting',
     disk: worst(volumes.map(({ disk }) => disk)),
     peerDisk: peerDisks.includes('DUnknown') ? null : worst(peerDisks.map(diskOf)),
+    isResyncSource: volumes.every(
+      ({ disk }, index) => disk === 'UpToDate' && peerDisks[index] === 'Inconsistent',
+    ),
     hasData: volumes.every(
       ({ disk }, index) => disk === 'UpToDate' || (isConnected && peerDisks[index] === 'UpToDate'),
     ),

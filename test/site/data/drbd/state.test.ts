@@ -110,3 +110,18 @@ test.each([
   const line = `5D1E0B7A66C2F913:${bitmap}:0002000000000004:0001000000000004:1:1:0:0:0:1:0\n`;
   expect(isAheadIn(line)).toBe(isAhead);
 });
+
+test.each([
+  ['UpToDate', 'Inconsistent', true],
+  ['UpToDate', 'Outdated', false],
+  ['UpToDate', 'DUnknown', false],
+  ['Consistent', 'Inconsistent', false],
+])(
+  'with a second volume that is %s here and %s at the lost peer, isResyncSource is %s',
+  (disk, peerDisk, isResyncSource) => {
+    const volumes = [device('UpToDate'), device(disk, 1), peer('Inconsistent'), peer(peerDisk, 1)];
+    expect(read(resource('Secondary'), connection('Connecting'), ...volumes)).toMatchObject({
+      isResyncSource,
+    });
+  },
+);

@@ -51,6 +51,7 @@ const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
     sizeBytes: 100,
     outOfSyncBytes: 0,
     isResyncPaused: false,
+    isResyncSource: false,
     pendingAt: null,
     ...drbd,
   },
@@ -314,4 +315,25 @@ describe('a standby', () => {
       'copy-unusable',
     ]);
   });
+});
+
+test.each([
+  ['is accepted', {}, []],
+  [
+    'is refused if the service has run on without it',
+    { floor: floorWithout('A') },
+    ['copy-unconfirmed'],
+  ],
+])('the source of a resync that the keeper has missed %s', (_, ring, codes) => {
+  const drbd = {
+    isPrimary: false,
+    link: 'waiting',
+    peerDisk: 'Inconsistent',
+    isResyncSource: true,
+  } as const;
+  const { report } = stepKeeper(
+    newMemory(null),
+    factsOf({ phase: 'promote', isConfirmed: false, drbd, ring }),
+  );
+  expect(report.obstacles.map(({ code }) => code)).toEqual(codes);
 });
