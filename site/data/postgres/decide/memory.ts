@@ -89,6 +89,7 @@ export type Condition =
   | 'fetching'
   | 'unanswered'
   | 'quiet'
+  | 'watching'
   | 'full';
 
 export interface KeeperMemory {

@@ -57,6 +57,11 @@ export const areWritesFailing = (facts: KeeperFacts): boolean =>
 /** Why clients cannot commit at the primary; null: they can, and any fault is a warning. */
 export function outageOfVolumes(round: KeeperRound): string | null {
   const why = blockingFault(round);
+  // The fault may be older than this keeper, and each restart of the keeper would otherwise delay the report again.
+  if (lastedMs(round, 'watching') < LASTING_MS && hasFullVolume(round) && areWritesFailing(round)) {
+    round.memory.sinceMs.full = round.nowMs - LASTING_MS;
+    return why;
+  }
   if (why !== null && lastedMs(round, 'full') >= LASTING_MS) return why;
   const texts = [
     ...(round.isDiskFull ? ['the disk of the database is full'] : []),

@@ -28,8 +28,17 @@ test.each<[string, KeeperScene]>([
   ['its temporary files are stalled', faulty('temporary', 'stalled')],
 ])('a primary is down after 10 s if %s', (_, scene) => {
   const see = keeperWith('primary');
+  see({}, 11);
   expect(see(scene, 5).report.outage).toBeUndefined();
   expect(see(scene, 6).report.outage).toContain('/volume');
+});
+
+test('a new keeper reports at once that writes fail on a full volume, until they succeed', () => {
+  const see = keeperWith('primary');
+  expect(see(faulty('tablespace', 'full'), 4).report.outage).toBeUndefined();
+  for (let second = 0; second < 12; second += 1)
+    expect(see(faulty('tablespace', 'full', ABORTS), 1).report.outage).toContain('/volume');
+  expect(see(faulty('tablespace', 'full', COMMITS)).report.outage).toBeUndefined();
 });
 
 test.each<[string, KeeperScene]>([
