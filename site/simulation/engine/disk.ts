@@ -170,7 +170,7 @@ function flush(drive: Drive, reply: Reply, keep: () => void, lose?: () => void):
   });
 }
 
-const RECHECK_MS = 1000;
+export const RECHECK_MS = 1000;
 
 /** A flush that began on a slow disk ends when that fault does. */
 function whenFlushed(drive: Drive, waitedMs: number, call: () => void): void {

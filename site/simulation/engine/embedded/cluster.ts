@@ -15,6 +15,7 @@ import type { Due } from '../events.ts';
 import { wallMs } from '../host-clock.ts';
 import type { ResourceState, TrueMoment } from '../resources.ts';
 import type { ClusterScene, SiteCluster, ClusterHost, ClusterDaemon } from '../site-cluster.ts';
+import { RECHECK_MS } from '../disk.ts';
 import { createAgents, type Agents } from './agents.ts';
 import { type EmbeddedRun, type Machine, runEmbedded } from './daemon-run.ts';
 import { createGuard, type MortalGuard } from './guard.ts';
@@ -161,10 +162,27 @@ interface CibFile {
 /** It is on the disk of the journal, and has the same faults. */
 function createCibFile({ time, tickets, host }: EmbeddedScene): CibFile {
   let onDisk: XmlElement | null = null;
-  let lastWrite: Due | null = null;
-  let drops = 0;
+  const pending = new Map<Due, () => void>();
+  let freeAtMs = 0;
   const epochMs = (): number => Math.floor(wallMs(host(), time.nowMs()));
-  const freeAtMs = (): number => lastWrite?.atMs ?? 0;
+  // The time of a healthy write is part of that of a healthy commit.
+  const slowMs = (): number => worst(host(), 'fsyncMs', HEALTHY_FSYNC_MS) - HEALTHY_FSYNC_MS;
+  const takePending = (): readonly (() => void)[] => {
+    const calls = [...pending.values()];
+    for (const due of pending.keys()) time.cancel(due);
+    pending.clear();
+    return calls;
+  };
+  /** As in the journal, writes that began on a slow disk end when that fault does. */
+  const endWithFault = (due: Due): void => {
+    if (due.atMs - time.nowMs() <= RECHECK_MS) return;
+    time.after(RECHECK_MS, () => {
+      if (!pending.has(due)) return;
+      if (slowMs() > 0) return endWithFault(due);
+      freeAtMs = time.nowMs();
+      for (const finish of takePending()) finish();
+    });
+  };
   const read = (): XmlElement => {
     const configured = siteDocument(tickets, host().service);
     if (onDisk === null) return configured;
@@ -174,17 +192,18 @@ function createCibFile({ time, tickets, host }: EmbeddedScene): CibFile {
   };
   return {
     read,
-    freeAtMs,
+    freeAtMs: () => freeAtMs,
     write: (document, done) => {
-      const before = drops;
-      // The time of a healthy write is part of that of a healthy commit.
-      const slowMs = worst(host(), 'fsyncMs', HEALTHY_FSYNC_MS) - HEALTHY_FSYNC_MS;
-      lastWrite = time.at(Math.max(freeAtMs(), time.nowMs() + slowMs), () => {
-        if (drops !== before) return;
+      const finish = (): void => {
+        pending.delete(due);
         const isFailing = hasAilment(host(), 'isDiskFull') || hasAilment(host(), 'isDiskFailing');
         if (!isFailing) onDisk = document;
         done(isFailing ? diskFailure : null);
-      });
+      };
+      const due = time.at(Math.max(freeAtMs, time.nowMs() + slowMs()), finish);
+      pending.set(due, finish);
+      freeAtMs = due.atMs;
+      endWithFault(due);
     },
     grant: (ticket) => {
       const changed = withTickets(read(), [{ ticket, attributes: { granted: 'true' } }], epochMs());
@@ -192,8 +211,8 @@ function createCibFile({ time, tickets, host }: EmbeddedScene): CibFile {
       onDisk = changed.value;
     },
     dropWrites: () => {
-      drops += 1;
-      lastWrite = null;
+      takePending();
+      freeAtMs = 0;
     },
   };
 }
