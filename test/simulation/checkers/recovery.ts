@@ -131,7 +131,7 @@ export const recovery: CheckerKind = {
         (host) => host.isSite && isLeaving(plan, host.name) && !healthy.includes(host),
       );
       if ((!isWhole || isSiteRemoved) && pauses.mayBePaused(ticket, healthy)) return;
-      if (witness.blocks(ticket, !isWhole) || forgetful.blocks(ticket)) return;
+      if (witness.blocks(ticket, !isWhole || isSiteRemoved) || forgetful.blocks(ticket)) return;
       if (!isWhole) measure('recoveries beside a silent member', 1);
       if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;
       // After a failed demote, the holder has to stop its instance completely before it can promote it again.
