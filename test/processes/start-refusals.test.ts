@@ -319,10 +319,15 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
     test('says in its lock file who it is before it reads anything, so that it can be ended', async () => {
       const folder = newFolder();
       const lock = join(folder, 'lock.pid');
-      mkdirSync(join(folder, 'state'));
-      await runCommand('mkfifo', [join(folder, 'state/journal')]);
-      const hanging = await startProcess(boothd, argumentsIn(folder, ring.config));
-      await waitUntil('the lock', () => existsSync(lock) && readFileSync(lock, 'utf8') !== '');
+      // The daemon refuses a FIFO at once, so this stands in for a stalled disk.
+      const stall = `const files = require('node:fs/promises'), { open } = files;
+        files.open = (path, ...rest) => String(path).endsWith('/journal')
+          ? new Promise(() => { console.error('stalled'); setTimeout(() => {}, 60_000); })
+          : open(path, ...rest);`;
+      writeFileSync(join(folder, 'stall.cjs'), stall);
+      const env = { NODE_OPTIONS: `--require "${join(folder, 'stall.cjs')}"` };
+      const hanging = await startProcess(boothd, argumentsIn(folder, ring.config), { env });
+      await waitUntil('the read of the journal', () => /^stalled$/m.test(hanging.output()));
       expect(readFileSync(lock, 'utf8')).toMatch(/^booth_pid=[1-9]\d* booth_state=starting /);
       await hanging.kill();
     });
