@@ -319,7 +319,7 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
     test('says in its lock file who it is before it reads anything, so that it can be ended', async () => {
       const folder = newFolder();
       const lock = join(folder, 'lock.pid');
-      // The daemon refuses a FIFO at once, so this stands in for a stalled disk.
+      // The daemon refuses a FIFO at once, so this simulates a stalled disk.
       const stall = `const files = require('node:fs/promises'), { open } = files;
         files.open = (path, ...rest) => String(path).endsWith('/journal')
           ? new Promise(() => { console.error('stalled'); setTimeout(() => {}, 60_000); })
