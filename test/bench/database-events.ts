@@ -2,8 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hostNames } from '../interop/chapter/hosts.ts';
-import { addresses, otherThan, type Site } from '../interop/postgres/database-hosts.ts';
-import { dropPackets } from '../interop/postgres/links.ts';
+import { otherThan, type Site } from '../interop/postgres/database-hosts.ts';
 import type { Manager } from './database-managers.ts';
 
 export interface Contender extends Manager {
@@ -30,9 +29,8 @@ export const powerCut: Event = {
 
 export const cutOff: Event = {
   what: 'holder cut off',
-  strike: ({ hosts, primary }) =>
-    dropPackets(hosts, `ip saddr ${addresses[primary]}`, `ip daddr ${addresses[primary]}`),
-  repair: ({ hosts }) => dropPackets(hosts),
+  strike: ({ hosts, primary }) => hosts.network.cut(primary, hostNames),
+  repair: ({ hosts }) => hosts.network.heal(),
 };
 
 /** Both changes of the rules take equally long, so the time counts from the beginning of the first. */
@@ -40,16 +38,17 @@ export const cutOffFor = (seconds: number): Event => ({
   what: `holder cut off for ${String(seconds)} s`,
   strike: async (at, run) => {
     await Promise.all([sleep(1000 * seconds), cutOff.strike(at, run)]);
-    await dropPackets(at.hosts);
+    await at.hosts.network.heal();
   },
 });
 
 export const allLinksDown: Event = {
   what: 'all links down for 8 s',
   strike: ({ hosts }) =>
-    dropPackets(hosts, '')
+    hosts.network
+      .cut(hostNames, hostNames)
       .then(() => sleep(8000))
-      .then(() => dropPackets(hosts)),
+      .then(() => hosts.network.heal()),
 };
 
 /** That disk also has the configuration and the logs. */
@@ -76,7 +75,7 @@ export const restart: Event = {
 export const overload = (minutes: number): Event => ({
   what: `${String(minutes)} min with busy cores and 1 % loss`,
   strike: async ({ hosts }) => {
-    await dropPackets(hosts, 'numgen random mod 100 == 0');
+    await hosts.network.cutOneWay(hostNames, hostNames, 'numgen random mod 100 == 0');
     for (let index = 0; index < 2 * availableParallelism(); index += 1)
       await hosts.say(
         'client',
@@ -84,5 +83,5 @@ export const overload = (minutes: number): Event => ({
       );
     await sleep(60_000 * minutes);
   },
-  repair: ({ hosts }) => dropPackets(hosts),
+  repair: ({ hosts }) => hosts.network.heal(),
 });

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { parseTicketList } from '../../core/client/ticket-list.ts';
-import type { LabHost } from '../lab/ring-lab.ts';
+import type { Host } from '../lab/host.ts';
 import { distDirectory } from '../support/machine.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { type HoldersPlan, playHolders } from './many-holders.ts';
@@ -51,7 +51,7 @@ const SERVING_MS = 60_000;
 
 /** Runs a probe at a host and returns what it measured. */
 export async function runProbe(
-  host: LabHost,
+  host: Host,
   plan: ProbePlan,
   timeoutMs: number,
 ): Promise<ProbeSamples> {

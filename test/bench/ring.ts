@@ -2,10 +2,13 @@
 // with sites that drive a cluster through crm_ticket, whichever kind they are.
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { clusterFolderOf } from '../lab/cluster-shim.ts';
+import type { Host } from '../lab/host.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
 import { daemonLine, type Member, type ProgramKind, waitUntilVoting } from '../lab/members.ts';
 import { startPacemakerSite } from '../lab/pacemaker-site.ts';
+import { withClusterShim, withBooth } from '../lab/plain-host.ts';
 import type { RingTimings } from '../lab/ring-configuration.ts';
-import { createLab, type Lab, type LabHost } from '../lab/ring-lab.ts';
 import {
   addressOf,
   configureRing,
@@ -34,7 +37,7 @@ export interface BenchRing {
   readonly tickets: readonly string[];
   /** Starts the daemon of site 1 again. */
   readonly daemon: readonly string[];
-  host(name: HostName): LabHost;
+  host(name: HostName): Host;
   member(name: HostName): Member;
 }
 
@@ -54,10 +57,12 @@ async function prepareLab(
   context: PartContext,
   plan: Omit<BenchRingPlan, 'kind'>,
 ): Promise<{ readonly lab: Lab; readonly tickets: readonly string[] }> {
+  const isNode = ({ name }: { name: string }) =>
+    plan.cluster === 'pacemaker' && name !== 'arbitrator';
   const lab = await createLab({
     hosts: standardHosts.map((host) => ({
       ...host,
-      isClusterNode: plan.cluster === 'pacemaker' && host.name !== 'arbitrator',
+      boot: isNode(host) ? withBooth : withClusterShim,
     })),
   });
   context.onEnd(() => lab.dispose());
@@ -68,10 +73,10 @@ async function prepareLab(
     if (plan.cluster === 'instant')
       await writeInstantCluster(
         join(host.folder, 'programs', 'crm_ticket'),
-        join(host.clusterFolder, 'tickets'),
+        join(clusterFolderOf(host), 'tickets'),
       );
   }
-  const nodes = lab.hosts.filter(({ isClusterNode }) => isClusterNode);
+  const nodes = lab.hosts.filter(isNode);
   await Promise.all(nodes.map((node) => startPacemakerSite(node.name, [node])));
   return { lab, tickets };
 }

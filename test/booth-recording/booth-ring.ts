@@ -1,5 +1,6 @@
 /** Runs a scenario on a ring of Debian's booth and records it. Only booth's own programs send packets. */
-import { createHubLab, type HubLab } from '../lab/hub-lab.ts';
+import { captureFrames } from '../lab/capture.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
 import {
   programPath,
   startMember,
@@ -7,6 +8,7 @@ import {
   type ClientProgram,
   type Member,
 } from '../lab/members.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { addressOf, hostNames, standardHosts, type HostName } from '../lab/standard-ring.ts';
 import { printConfiguration } from '../support/ring-daemon.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -22,7 +24,7 @@ import {
 } from './model.ts';
 
 export interface BoothRing {
-  readonly lab: HubLab;
+  readonly lab: Lab;
   /** Runs a client against the daemon at `server`. The client has the key of the ring, unless `key` is given. */
   run(server: HostName, command: `${ClientProgram} ${string}`, key?: KeyName | null): Promise<void>;
   /** Performs `action`, and waits for a datagram with these codes that was sent since it began. */
@@ -51,7 +53,7 @@ const packetOf = ({ bytes, ...captured }: Captured, key: KeyName | null): Packet
   hex: bytes.toString('hex'),
 });
 
-async function configure(lab: HubLab, scenario: RingScenario): Promise<void> {
+async function configure(lab: Lab, scenario: RingScenario): Promise<void> {
   for (const host of lab.hosts) {
     await host.writeConfiguration('booth.conf', configOf(scenario, scenario.key));
     await host.writeConfiguration('keyless.conf', configOf(scenario, null));
@@ -63,8 +65,8 @@ async function configure(lab: HubLab, scenario: RingScenario): Promise<void> {
 }
 
 async function play(
-  lab: HubLab,
-  capture: Capture,
+  lab: Lab,
+  capture: Capture & { readonly flush: () => Promise<void> },
   scenario: RingScenario,
 ): Promise<readonly ClientRun[]> {
   const runs: ClientRun[] = [];
@@ -74,7 +76,7 @@ async function play(
     run: async (name, command, key = scenario.key) => {
       const [program, verb = '', ...rest] = command.split(' ');
       const server = addressOf[name];
-      // The client runs on another host than the daemon, so that its packets pass the hub.
+      // The client runs on another host than the daemon, so that its packets pass the bridge.
       const { code, stdout } = await lab
         .host('client')
         .exec(programPath('c', program === 'booth' ? program : 'geostore'), [
@@ -85,6 +87,7 @@ async function play(
           server,
           ...rest,
         ]);
+      await capture.flush();
       const packets = capture
         .takeStreams()
         .map((one) => packetOf(one, one.kind === 'request' ? key : scenario.key));
@@ -125,10 +128,12 @@ export async function recordRing(scenario: RingScenario): Promise<RecordedRing> 
   const { name, key } = scenario;
   const capture = newCapture();
   const hosts = [...standardHosts, { name: 'client', address: '10.77.0.9' }];
-  const lab = await createHubLab({ hosts, seed: 1, onFrame: capture.onFrame });
+  const lab = await createLab({ boot: withClusterShim, hosts });
   try {
+    const flush = await captureFrames(lab, capture.onFrame);
     await configure(lab, scenario);
-    const runs = await play(lab, capture, scenario);
+    const runs = await play(lab, { ...capture, flush }, scenario);
+    await flush();
     const packets = capture.datagrams.map((one) => packetOf(one, key));
     const datagrams = [...new Map(packets.map((one) => [one.hex, one])).values()];
     return { name, config: configOf(scenario, key), runs, datagrams };

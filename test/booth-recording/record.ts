@@ -1,8 +1,8 @@
 /** Records all scenarios, and the ids that booth gives to addresses. record.mjs calls it. */
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { createLab } from '../lab/lab.ts';
 import { programPath } from '../lab/members.ts';
-import { createLab } from '../lab/ring-lab.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { addressOf } from '../lab/standard-ring.ts';
 import { runOrThrow } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -14,7 +14,10 @@ const addresses = [...Object.values(addressOf), '203.0.113.254', 'fd77::4', '200
 
 /** Starts a daemon on an isolated host with that address, and reads the id from its lock file. */
 async function memberIdOf(address: string): Promise<number> {
-  const lab = await createLab({ hosts: [{ name: 'alone', address: '10.78.0.1' }] });
+  const lab = await createLab({
+    boot: withClusterShim,
+    hosts: [{ name: 'alone', address: '10.78.0.1' }],
+  });
   try {
     const host = lab.host('alone');
     await host.exec('tee', ['/proc/sys/net/ipv6/conf/lo/disable_ipv6'], { input: '0' });
@@ -24,7 +27,7 @@ async function memberIdOf(address: string): Promise<number> {
       `arbitrator = ${address}\nsite = 10.78.0.2\nsite = 10.78.0.3\nticket = "web"\n`,
     );
     await host.spawn(programPath('c', 'boothd'), ['daemon', '-D', '-S', '-s', address]);
-    const lockFile = join(host.folder, 'run-booth/booth.pid');
+    const lockFile = host.pathOf('/run/booth/booth.pid');
     return Number(
       await waitUntil(
         `the id of ${address}`,

@@ -1,5 +1,5 @@
 /** What the recorded rings go through: the commands of an operator, restarts and network outages. */
-import { hostNames, type HostName } from '../lab/standard-ring.ts';
+import { hostNames } from '../lab/standard-ring.ts';
 import type { BoothRing, RingScenario } from './booth-ring.ts';
 
 const ticket = (name: string, ...more: readonly string[]): readonly string[] => [
@@ -9,18 +9,6 @@ const ticket = (name: string, ...more: readonly string[]): readonly string[] => 
   'retries = 3',
   ...more,
 ];
-
-function setCut(
-  { lab }: BoothRing,
-  one: HostName,
-  others: readonly HostName[],
-  isCut: boolean,
-): void {
-  for (const other of others) {
-    lab.setLink(one, other, { isCut });
-    lab.setLink(other, one, { isCut });
-  }
-}
 
 async function listEverywhere(ring: BoothRing): Promise<void> {
   for (const name of hostNames) await ring.run(name, 'booth list');
@@ -67,33 +55,33 @@ async function failingHandler(ring: BoothRing): Promise<void> {
 }
 
 async function outages(ring: BoothRing): Promise<void> {
-  setCut(ring, 'site2', ['site1', 'arbitrator'], true);
+  await ring.lab.network.cut('site2', ['site1', 'arbitrator']);
   await ring.run('site1', 'booth grant web');
   await ring.run('site1', 'booth list');
-  await ring.until('Ack. UpdE', () => ring.lab.healAll());
+  await ring.until('Ack. UpdE', () => ring.lab.network.heal());
   await ring.until('RVot Racq', () => ring.restart('site1'));
   await ring.until('Ack. UpdE');
-  await ring.until('RJC! RVot TVld', () => setCut(ring, 'site2', ['site1'], true));
-  await ring.until('RVot TLst', () => setCut(ring, 'site1', ['arbitrator'], true));
+  await ring.until('RJC! RVot TVld', () => ring.lab.network.cut('site2', ['site1']));
+  await ring.until('RVot TLst', () => ring.lab.network.cut('site1', ['arbitrator']));
   await ring.until('Ack. UpdE');
   await listEverywhere(ring);
-  await ring.until('Ack. UpdE', () => ring.lab.healAll());
+  await ring.until('Ack. UpdE', () => ring.lab.network.heal());
   await listEverywhere(ring);
   await ring.run('site2', 'booth peers');
 }
 
 async function missedRevoke(ring: BoothRing): Promise<void> {
   await ring.until('Ack. UpdE', () => ring.run('site1', 'booth grant -F -w web'));
-  setCut(ring, 'site2', ['site1'], true);
+  await ring.lab.network.cut('site2', ['site1']);
   await ring.until('RJC! RVot Outd', () => ring.run('site1', 'booth revoke web'));
-  setCut(ring, 'site1', ['arbitrator'], true);
+  await ring.lab.network.cut('site1', ['arbitrator']);
   // Without a quorum the first client gives up, and the second finds an election in progress.
   await ring.run('site1', 'booth grant checked');
   await ring.run('site1', 'booth grant checked');
 }
 
 async function manualGrantedTwice(ring: BoothRing): Promise<void> {
-  ring.lab.setLink('site1', 'site2', { isCut: true });
+  await ring.lab.network.cutOneWay('site1', 'site2');
   await ring.run('site1', 'booth grant -F by-hand');
   await listEverywhere(ring);
   await ring.run('site2', 'booth grant -F by-hand');

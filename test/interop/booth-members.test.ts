@@ -2,8 +2,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Explanation } from '../../core/ring/view/explanation.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
 import { stateDirectoryOf, waitUntilServing, type Member } from '../lab/members.ts';
-import { createLab, type Lab } from '../lab/ring-lab.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { addressOf, configureRing, standardHosts, startMembers } from '../lab/standard-ring.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -17,7 +18,7 @@ describeWith(needs, 'booth daemons as geobooth sees them', () => {
   let members: readonly Member[] = [];
 
   beforeAll(async () => {
-    lab = await createLab({ hosts: standardHosts });
+    lab = await createLab({ boot: withClusterShim, hosts: standardHosts });
     await configureRing(lab, { tickets: ['first'], timings }, null);
     members = Object.values(
       await startMembers(lab, (name) => (name === 'site1' ? 'geobooth' : 'c')),

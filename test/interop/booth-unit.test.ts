@@ -2,7 +2,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { bootSystemd, type SystemdHost } from '../lab/systemd-host.ts';
+import type { Host } from '../lab/host.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
+import { withUnits, unitProperty } from '../lab/systemd-host.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -15,10 +17,11 @@ const unitOf = (name: string): string => readFileSync(join('/lib/systemd/system'
 
 describeWith(needs, 'booth@.service of Debian', () => {
   let folder: TemporaryDirectory;
-  let host: SystemdHost;
+  let lab: Lab;
+  let host: Host;
   /** Of "geo booth enable" while the unit still runs booth's own daemon. */
-  let refused: Awaited<ReturnType<SystemdHost['exec']>>;
-  const run = (line: string) => host.exec('bash', '-c', line);
+  let refused: Awaited<ReturnType<Host['exec']>>;
+  const run = (line: string) => host.run(line);
 
   beforeAll(async () => {
     folder = await makeTemporaryDirectory('booth-unit');
@@ -33,15 +36,17 @@ describeWith(needs, 'booth@.service of Debian', () => {
     const names = ['booth@.service', 'booth.service'];
     const units = Object.fromEntries(names.map((name) => [name, unitOf(name)]));
     const page = '[Service]\nExecStart=/bin/sleep infinity\n';
-    host = await bootSystemd(folder.path, { ...units, 'page.service': page });
+    const boot = withUnits({ ...units, 'page.service': page });
+    lab = await createLab({ hosts: [{ name: 'alpha', address: '10.77.0.1', boot }] });
+    host = lab.host('alpha');
     const script = join(import.meta.dirname, '..', 'lab', 'place-of-booth.bash');
     expect(await run(`mount --bind ${etc} /etc/booth`)).toMatchObject({ code: 0 });
-    refused = await host.exec(join(distDirectory, 'geo'), 'booth', 'enable', '--name', 'ring');
+    refused = await host.exec(join(distDirectory, 'geo'), ['booth', 'enable', '--name', 'ring']);
     const placed = await run(`bash ${script} ${distDirectory}`);
     expect(placed).toMatchObject({ code: 0, stderr: '' });
   });
   afterAll(async () => {
-    await host.dispose();
+    await lab.dispose();
     await folder.remove();
   });
 
@@ -60,7 +65,7 @@ describeWith(needs, 'booth@.service of Debian', () => {
       throw new Error(stdout + stderr);
     };
     expect(await run('systemctl start booth@ring')).toMatchObject({ code: 0, stderr: '' });
-    const pid = await host.property('booth@ring', 'MainPID');
+    const pid = await unitProperty(host, 'booth@ring', 'MainPID');
     const line = await waitUntil('the daemon to serve', status);
     expect(line).toContain(`booth_pid=${pid} booth_state=started booth_type=arbitrator `);
     const health = await waitUntil('both silent sites to be noticed', async () => {
@@ -71,7 +76,7 @@ describeWith(needs, 'booth@.service of Debian', () => {
     expect(await run('systemctl restart booth@ring')).toMatchObject({ code: 0, stderr: '' });
     expect(await waitUntil('the next one to serve', status)).not.toContain(`booth_pid=${pid} `);
     expect(await run('systemctl stop booth@ring')).toMatchObject({ code: 0, stderr: '' });
-    expect(await host.property('booth@ring', 'Result')).toBe('success');
+    expect(await unitProperty(host, 'booth@ring', 'Result')).toBe('success');
     expect((await run('booth status -c ring')).code).toBe(7);
   });
 
@@ -92,18 +97,18 @@ describeWith(needs, 'booth@.service of Debian', () => {
     await say('geo grant T --name site');
     await waitUntil(
       'the service to run',
-      async () => (await host.property('page', 'ActiveState')) === 'active',
+      async () => (await unitProperty(host, 'page', 'ActiveState')) === 'active',
     );
-    const page = await host.property('page', 'MainPID');
+    const page = await unitProperty(host, 'page', 'MainPID');
     await say('systemctl restart booth@site');
     await waitUntil('the next one to serve', () => say('booth status -c site'));
     expect(await say('booth list -c site')).toContain('leader: 127.0.0.1');
     await waitUntil('the service to be looked at', async () =>
       (await say('geo resource status page --name site')).includes('Started'),
     );
-    expect(await host.property('page', 'MainPID')).toBe(page);
+    expect(await unitProperty(host, 'page', 'MainPID')).toBe(page);
     await say('systemctl stop booth@site');
-    expect(await host.property('booth@site', 'Result')).toBe('success');
+    expect(await unitProperty(host, 'booth@site', 'Result')).toBe('success');
     expect((await run('booth status -c site')).code).toBe(7);
   });
 });

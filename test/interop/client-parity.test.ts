@@ -2,9 +2,10 @@
 // the same on standard output and exit with the same code. Where geobooth differs on purpose the table says so.
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createLab, type Lab } from '../lab/lab.ts';
 import { runClient, waitUntilServing, type ClientProgram } from '../lab/members.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { printRing } from '../lab/ring-configuration.ts';
-import { createLab, type Lab } from '../lab/ring-lab.ts';
 import { addressOf, standardHosts, startMembers } from '../lab/standard-ring.ts';
 import type { CommandOutcome } from '../support/run-command.ts';
 import { describeWith } from '../support/requirements.ts';
@@ -150,7 +151,7 @@ describeWith(
     };
 
     beforeAll(async () => {
-      lab = await createLab({ hosts: standardHosts });
+      lab = await createLab({ boot: withClusterShim, hosts: standardHosts });
       await startRingOfC(lab);
       const preparations: readonly (readonly [ClientProgram, ...string[]])[] = [
         ['booth', 'grant', '-F', '-w', 'first'],

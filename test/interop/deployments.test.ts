@@ -1,6 +1,7 @@
 /** Real daemons on hosts as clouds, containers and cleaners of /run leave them. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createLab, type Lab } from '../lab/ring-lab.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -18,7 +19,7 @@ describeWith(
         name,
         address: `192.0.2.${String(index + 1)}`,
       }));
-      lab = await createLab({ hosts });
+      lab = await createLab({ boot: withClusterShim, hosts });
       for (const { name } of hosts) {
         await lab.host(name).writeConfiguration('booth.conf', ring());
         await say(

@@ -3,8 +3,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { clusterFolderOf } from '../lab/cluster-shim.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
 import { readList, runClient, startMember, type ProgramKind } from '../lab/members.ts';
-import { createLab, type Lab } from '../lab/ring-lab.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { configureRing, memberPlan } from '../lab/standard-ring.ts';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -26,10 +28,13 @@ describeWith(
 
     for (const kind of ['c', 'geobooth'] satisfies readonly ProgramKind[]) {
       it(`is answered by a ${kind} daemon whose cluster is slow`, async () => {
-        lab = await createLab({ hosts: [{ name: 'site1', address: '10.77.0.1' }] });
+        lab = await createLab({
+          boot: withClusterShim,
+          hosts: [{ name: 'site1', address: '10.77.0.1' }],
+        });
         const host = lab.host('site1');
         await configureRing(lab, { tickets: ['first'], timings }, null);
-        await writeFile(join(host.clusterFolder, 'delay'), String(clusterDelayMs / 1000));
+        await writeFile(join(clusterFolderOf(host), 'delay'), String(clusterDelayMs / 1000));
         const member = await startMember(memberPlan(lab, 'site1', kind));
         // Refused connections answer at once; the first that is taken must be answered too.
         const listed = await waitUntil(

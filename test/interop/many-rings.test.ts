@@ -1,8 +1,9 @@
 /** The manual's arbitrator of many rings, between two sites that run Debian's booth. */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
+import { createLab, type Lab } from '../lab/lab.ts';
 import { startMember, waitUntilServing } from '../lab/members.ts';
-import { createLab, type Lab } from '../lab/ring-lab.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { addressOf, configureRing, memberPlan, standardHosts } from '../lab/standard-ring.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -19,7 +20,7 @@ describeWith(needs, 'an arbitrator of many rings', () => {
   afterAll(() => lab.dispose());
 
   test('lets sites with booth fail over', async () => {
-    lab = await createLab({ hosts: standardHosts });
+    lab = await createLab({ boot: withClusterShim, hosts: standardHosts });
     await configureRing(lab, { tickets: ['first'], timings }, 'the key of the ring\n');
     const host = lab.host('arbitrator');
     const [serve = '', reload = ''] = typed;

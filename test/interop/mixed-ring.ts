@@ -3,6 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { readTicketAttributes } from '../lab/cluster-shim.ts';
+import type { Host } from '../lab/host.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
 import {
   readList,
   runClient,
@@ -12,8 +14,8 @@ import {
   type Member,
   type ProgramKind,
 } from '../lab/members.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import type { RingTimings } from '../lab/ring-configuration.ts';
-import { createLab, type Lab, type LabHost } from '../lab/ring-lab.ts';
 import {
   addressOf,
   configureRing,
@@ -70,7 +72,7 @@ export interface MixedRing {
   readonly tickets: readonly string[];
   address(host: HostName): string;
   member(host: HostName): Member;
-  host(name: HostName): LabHost;
+  host(name: HostName): Host;
   /** Kills the daemon of a host with SIGKILL and starts it again with what it left on disk. */
   crashAndRestart(name: HostName): Promise<Member>;
   /** Runs a client at a host. */
@@ -116,7 +118,7 @@ const makeRing = (
   members: Record<HostName, Member>,
   tickets: readonly string[],
 ): MixedRing => {
-  const host = (name: HostName): LabHost => lab.host(name);
+  const host = (name: HostName): Host => lab.host(name);
   const member = (name: HostName): Member => members[name];
   const run: MixedRing['run'] = (client, at, command) =>
     runClient(client, host(at), command, { timeoutMs: clientLimitMs });
@@ -126,7 +128,7 @@ const makeRing = (
     return readList(outcome.stdout);
   };
   const attribute: MixedRing['attribute'] = async (site, ticket, name) =>
-    (await readTicketAttributes(host(site).clusterFolder, ticket))?.get(name);
+    (await readTicketAttributes(host(site), ticket))?.get(name);
   return {
     mix,
     lab,
@@ -161,7 +163,7 @@ const makeRing = (
 
 /** Makes the hosts, writes the configuration, starts the three daemons. */
 export const startRing = async (mix: Mix, lease = timings): Promise<MixedRing> => {
-  const lab = await createLab({ hosts: standardHosts });
+  const lab = await createLab({ boot: withClusterShim, hosts: standardHosts });
   try {
     const tickets = ticketsOf(mix);
     await configureRing(lab, { tickets, timings: lease }, keyOf(mix.key));

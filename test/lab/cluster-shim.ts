@@ -2,6 +2,7 @@
 // of booth and geobooth both use it.
 import { chmod, copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Host } from './host.ts';
 
 /** One call of crm_ticket. The change it made lies between the two instants, milliseconds since the epoch. */
 export interface TicketCall {
@@ -18,12 +19,14 @@ export interface GrantedSpan {
   readonly endedAt: number | null;
 }
 
-/** Puts the shim into a folder for the search path, makes its state folder, and returns the former. */
-export const installClusterShim = async (
-  hostFolder: string,
-  clusterFolder: string,
-): Promise<string> => {
-  const programs = join(hostFolder, 'programs');
+type HostFolder = Pick<Host, 'folder'>;
+
+/** It has the tickets and the log of the calls. */
+export const clusterFolderOf = ({ folder }: HostFolder): string => join(folder, 'cluster');
+
+/** Returns a folder for the search path, and the folder of the shim's state. */
+export const installClusterShim = async (host: HostFolder) => {
+  const [programs, clusterFolder] = [join(host.folder, 'programs'), clusterFolderOf(host)];
   const tickets = join(clusterFolder, 'tickets');
   await mkdir(programs, { recursive: true });
   await mkdir(tickets, { recursive: true });
@@ -31,12 +34,12 @@ export const installClusterShim = async (
   await chmod(clusterFolder, 0o777);
   await chmod(tickets, 0o777);
   const shim = join(programs, 'crm_ticket');
-  await copyFile(join(import.meta.dirname, 'shims', 'crm_ticket'), shim);
+  await copyFile('test/lab/shims/crm_ticket', shim);
   await chmod(shim, 0o755);
   // Hides the real cibadmin, which would look for a cluster that does not exist.
   const none = "#!/bin/sh\necho 'this host has crm_ticket only' >&2\nexit 127\n";
   await writeFile(join(programs, 'cibadmin'), none, { mode: 0o755 });
-  return programs;
+  return { programs, cluster: clusterFolder };
 };
 
 const readOrNothing = async (path: string): Promise<string> => {
@@ -48,8 +51,8 @@ const readOrNothing = async (path: string): Promise<string> => {
 };
 
 /** All calls so far, oldest first. */
-export const readTicketCalls = async (clusterFolder: string): Promise<readonly TicketCall[]> => {
-  const text = await readOrNothing(join(clusterFolder, 'calls.log'));
+export const readTicketCalls = async (host: HostFolder): Promise<readonly TicketCall[]> => {
+  const text = await readOrNothing(join(clusterFolderOf(host), 'calls.log'));
   return text
     .split('\n')
     .filter((line) => line !== '')
@@ -66,10 +69,12 @@ export const readTicketCalls = async (clusterFolder: string): Promise<readonly T
 
 /** Attributes of a ticket as the cluster has them now; null when it does not know the ticket. */
 export const readTicketAttributes = async (
-  clusterFolder: string,
+  host: HostFolder,
   ticket: string,
 ): Promise<ReadonlyMap<string, string> | null> => {
-  const text = await readOrNothing(join(clusterFolder, 'tickets', ticket.replaceAll('/', '%2F')));
+  const text = await readOrNothing(
+    join(clusterFolderOf(host), 'tickets', ticket.replaceAll('/', '%2F')),
+  );
   if (text === '') return null;
   const lines = text.split('\n').filter((line) => line !== '');
   return new Map(

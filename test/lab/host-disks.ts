@@ -2,12 +2,12 @@
 // mounts through loop devices in its own mount namespace. The kernel releases both with that namespace, however the test ends.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, ftruncateSync, openSync } from 'node:fs';
+import { closeSync, existsSync, ftruncateSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { runOrThrow } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { runIp } from './lab-host.ts';
-import type { NamespaceHolder } from './namespace-holder.ts';
+import type { Running } from './host.ts';
+import { runIp } from './namespace-holder.ts';
 
 /** `system` has geobooth's state, the configuration and the logs. The images are sparse. */
 const DISK_BYTES = { database: 8 * 2 ** 30, system: 2 * 2 ** 30 };
@@ -19,11 +19,12 @@ const CONTROL = 'test/lab/disk-control.pl';
 export const imageIn = (folder: string, disk: Disk): string => join(folder, `${disk}.img`);
 
 /** The mount point, as seen from outside while the host has power. */
-export const mountOf = ({ pid }: NamespaceHolder, disk: Disk): string =>
+export const mountOf = ({ pid }: Running, disk: Disk): string =>
   `/proc/${String(pid)}/root/run/disks/${disk}`;
 
+/** It keeps the disks that the host has already. */
 export async function makeDisks(folder: string): Promise<void> {
-  for (const disk of disks) {
+  for (const disk of disks.filter((one) => !existsSync(imageIn(folder, one)))) {
     const descriptor = openSync(imageIn(folder, disk), 'wx');
     ftruncateSync(descriptor, DISK_BYTES[disk]);
     closeSync(descriptor);
@@ -33,8 +34,8 @@ export async function makeDisks(folder: string): Promise<void> {
 }
 
 /** The link fails first, so that no other host learns of the I/O errors, or of the end of the processes. */
-export async function cutLinkAndDisks(host: NamespaceHolder): Promise<void> {
-  await runIp(host, ['link set eth0 down']);
+export async function cutLinkAndDisks(host: Running): Promise<void> {
+  await runIp(host.pid, ['link set eth0 down']);
   await runOrThrow('perl', [CONTROL, 'shut-down', ...disks.map((disk) => mountOf(host, disk))]);
 }
 
@@ -53,7 +54,7 @@ export async function untilReleased(folder: string): Promise<void> {
  * Returns the function that thaws it. A frozen file system would outlive its namespace, so the process that thaws it has a
  * session of its own, and survives a signal to the test.
  */
-export async function freezeDisk(host: NamespaceHolder, disk: Disk): Promise<() => Promise<void>> {
+export async function freezeDisk(host: Running, disk: Disk): Promise<() => Promise<void>> {
   const child = spawn('perl', [CONTROL, 'freeze', mountOf(host, disk)], {
     detached: true,
     stdio: ['pipe', 'pipe', 'inherit'],

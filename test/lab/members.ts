@@ -4,7 +4,7 @@ import { distDirectory } from '../support/machine.ts';
 import { type Daemon, startDaemon, untilServing } from '../support/ring-daemon.ts';
 import type { CommandOptions, CommandOutcome } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import type { LabHost } from './ring-lab.ts';
+import type { Host } from './host.ts';
 
 /** `c`: Debian's booth; `geobooth`: the programs of this repository, built. */
 export type ProgramKind = 'c' | 'geobooth';
@@ -15,7 +15,7 @@ export type ClientProgram = 'booth' | 'geostore';
 /** A running daemon. */
 export interface Member {
   readonly kind: ProgramKind;
-  readonly host: LabHost;
+  readonly host: Host;
   readonly process: Daemon;
   /** All it logged so far. */
   log(): string;
@@ -24,7 +24,7 @@ export interface Member {
 /** Which daemon to start, where and with which configuration file. */
 export interface MemberPlan {
   readonly kind: ProgramKind;
-  readonly host: LabHost;
+  readonly host: Host;
   readonly configuration: string;
   readonly role: 'site' | 'arbitrator';
   /** Further arguments. */
@@ -36,7 +36,7 @@ export const programPath = (kind: ProgramKind, program: 'boothd' | ClientProgram
   join(kind === 'c' ? '/usr/sbin' : distDirectory, program);
 
 /** Where a geobooth member of this host keeps its state. */
-export const stateDirectoryOf = (host: LabHost): string => join(host.folder, 'state');
+export const stateDirectoryOf = (host: Host): string => join(host.folder, 'state');
 
 /** The program and its arguments. */
 export const daemonLine = ({
@@ -64,7 +64,7 @@ export const startMember = async (plan: MemberPlan): Promise<Member> => {
 /** Runs `booth` or `geostore` of a kind at a host. `args` without the program's name. */
 export const runClient = (
   kind: ProgramKind,
-  host: LabHost,
+  host: Host,
   [program, ...args]: readonly [ClientProgram, ...string[]],
   options: CommandOptions = {},
 ): Promise<CommandOutcome> => host.exec(programPath(kind, program), args, options);

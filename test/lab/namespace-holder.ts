@@ -3,14 +3,24 @@
 // even if it is killed. They have no names, so tests that run side by side cannot collide.
 import { spawn } from 'node:child_process';
 import { killTree, onlyChildOf, signalProcess, treeOf } from '../support/process-tree.ts';
+import { runOrThrow } from '../support/run-command.ts';
 
 /** `pid` of the first process inside, as seen from outside. */
 export interface NamespaceHolder {
   readonly pid: number;
-  dispose(): Promise<void>;
+  readonly dispose: () => Promise<void>;
 }
 
-const startLimitMs = 15_000;
+const startLimitMs = 60_000;
+
+/** The arguments of nsenter for the network of that process. */
+export const networkOf = (pid: number): string => `--net=/proc/${String(pid)}/ns/net`;
+
+/** Runs ip(8) with these lines in the network of that process. */
+export async function runIp(pid: number, lines: readonly string[]): Promise<void> {
+  const input = `${lines.join('\n')}\n`;
+  await runOrThrow('nsenter', [networkOf(pid), 'ip', '-batch', '-'], { input });
+}
 
 /**
  * Starts `bash args` in the new namespaces that `flags` of unshare(1) name. The script must print "ready" and then

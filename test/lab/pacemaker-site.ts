@@ -2,15 +2,12 @@
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { waitUntil } from '../support/wait-until.ts';
-import type { LabHost } from './ring-lab.ts';
-
-/** What a host needs to become a node. */
-export type ClusterNode = Pick<LabHost, 'name' | 'address' | 'folder' | 'exec'>;
+import type { Host } from './host.ts';
 
 /** A cluster of one or more nodes. */
-export interface PacemakerSite<Node extends ClusterNode = LabHost> {
+export interface PacemakerSite {
   readonly name: string;
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Host[];
 }
 
 export interface ClusterOptions {
@@ -20,7 +17,7 @@ export interface ClusterOptions {
   readonly key?: Uint8Array;
 }
 
-interface ClusterPlan extends PacemakerSite<ClusterNode>, ClusterOptions {}
+interface ClusterPlan extends PacemakerSite, ClusterOptions {}
 
 /** Without dc-deadtime a single node waits 20 s for others before it starts anything. */
 const properties = { 'dc-deadtime': '2s', 'stonith-enabled': 'false' } as const;
@@ -35,14 +32,14 @@ const agents = {
 const ONLINE_MS_MAX = 60_000;
 
 /**
- * Starts a cluster on hosts that were planned with `isClusterNode`; resolves when all its nodes are online. One of
+ * Starts a cluster on hosts that have no shim; resolves when all its nodes are online. One of
  * several nodes fences those it has lost.
  */
-export async function startPacemakerSite<Node extends ClusterNode>(
+export async function startPacemakerSite(
   name: string,
-  nodes: readonly Node[],
+  nodes: readonly Host[],
   options: ClusterOptions = { isRunByHalf: true },
-): Promise<PacemakerSite<Node>> {
+): Promise<PacemakerSite> {
   const begunAtMs = performance.now();
   const tookMs = (): number => performance.now() - begunAtMs;
   await Promise.all(nodes.map((node) => startNode({ name, nodes, ...options }, node)));
@@ -70,7 +67,7 @@ export interface PowerChange {
 }
 
 /** Ends all processes of the node at once, as a power failure does; its disk stays. Its peers fence it the same way. */
-export async function cutPower(node: LabHost): Promise<void> {
+export async function cutPower(node: Host): Promise<void> {
   await writeFile(join(node.folder, 'node', 'switch'), 'off\n');
   await waitUntil(
     `${node.name} to be without power`,
@@ -79,7 +76,7 @@ export async function cutPower(node: LabHost): Promise<void> {
 }
 
 /** Since the node was made, oldest first. */
-export async function powerChanges(node: LabHost): Promise<readonly PowerChange[]> {
+export async function powerChanges(node: Host): Promise<readonly PowerChange[]> {
   const text = await readFile(join(node.folder, 'node', 'power.log'), 'utf8');
   return text
     .split('\n')
@@ -90,7 +87,7 @@ export async function powerChanges(node: LabHost): Promise<readonly PowerChange[
     }));
 }
 
-async function addFencing(node: ClusterNode, nodes: readonly ClusterNode[]): Promise<void> {
+async function addFencing(node: Host, nodes: readonly Host[]): Promise<void> {
   const parameters = {
     rack: dirname(node.folder),
     pcmk_host_list: nodes.map(({ name }) => name).join(' '),
@@ -108,7 +105,7 @@ async function addFencing(node: ClusterNode, nodes: readonly ClusterNode[]): Pro
   if (code !== 0) throw new Error(`no fencing at ${node.name}: ${stderr}`);
 }
 
-async function startNode(plan: ClusterPlan, node: ClusterNode): Promise<void> {
+async function startNode(plan: ClusterPlan, node: Host): Promise<void> {
   const folder = join(node.folder, 'node');
   const configuration = join(folder, 'corosync.conf');
   await mkdir(folder);
@@ -124,7 +121,7 @@ async function startNode(plan: ClusterPlan, node: ClusterNode): Promise<void> {
   if (code !== 0) throw new Error(`no cluster at ${node.name}: ${stderr}`);
 }
 
-const firstOf = (nodes: readonly ClusterNode[]): ClusterNode => {
+const firstOf = (nodes: readonly Host[]): Host => {
   const [first] = nodes;
   if (first === undefined) throw new Error('a cluster has at least one node');
   return first;

@@ -1,7 +1,7 @@
 // The ring that most lab tests use: two sites and an arbitrator, each on its own host.
+import type { HostPlan, Lab } from './lab.ts';
 import { startMember, type Member, type MemberPlan, type ProgramKind } from './members.ts';
 import { printRing, type RingPlan } from './ring-configuration.ts';
-import type { HostPlan, Lab } from './ring-lab.ts';
 
 export const hostNames = ['site1', 'site2', 'arbitrator'] as const;
 export type HostName = (typeof hostNames)[number];

@@ -1,56 +1,62 @@
-// A host that was booted with the machine's own systemd, in namespaces and a control group of its own. It tests units,
-// notifications and restarts, which a fake systemctl cannot.
+// Hosts that a real systemd boots, in namespaces and a control group of their own. They test units, notifications and packages.
 import { randomBytes } from 'node:crypto';
-import { mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { onlyChildOf } from '../support/process-tree.ts';
-import { runCommand, type CommandOutcome } from '../support/run-command.ts';
+import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import { type Boot, enterNamespaces, type Host, NAMESPACES, type Place } from './host.ts';
 import { holdNamespaces } from './namespace-holder.ts';
 
-/** What `exec` starts sees the host's processes, network and systemd. */
-export interface SystemdHost {
-  exec(program: string, ...args: readonly string[]): Promise<CommandOutcome>;
-  /** One property of a unit, as systemd has it. */
-  property(unit: string, name: string): Promise<string>;
-  dispose(): Promise<void>;
-}
+/** Control groups outlive what ran in them. */
+const removeGroup = `mount -t cgroup2 cgroup2 /mnt && find "/mnt/$1" -depth -type d -exec rmdir {} +`;
 
-const flags = ['--mount', '--net', '--pid', '--uts', '--ipc', '--mount-proc'];
-
-/** Boots it with these units, by file name; files are made in `folder`. */
-export async function bootSystemd(
-  folder: string,
-  units: Readonly<Record<string, string>>,
-): Promise<SystemdHost> {
-  const place = join(folder, 'units');
-  await mkdir(place);
-  for (const [name, text] of Object.entries(units)) await writeFile(join(place, name), text);
+async function bootSystemd(place: Place, system: readonly string[]): ReturnType<Boot> {
   const group = `geobooth-lab-${randomBytes(4).toString('hex')}`;
-  const script = join(import.meta.dirname, 'systemd-host.bash');
-  const holder = await holdNamespaces(flags, [script, place, group]);
-  const dispose = async (): Promise<void> => {
+  const holder = await holdNamespaces(
+    [...NAMESPACES, '--mount-proc'],
+    [resolve('test/lab/systemd-host.bash'), place.name, place.folder, group, ...system],
+  );
+  const cutPower = async (): Promise<void> => {
     await holder.dispose();
     await runCommand('unshare', ['--mount', 'bash', '-c', removeGroup, 'bash', group]);
   };
   try {
+    // As on a real host, the address comes up while it boots.
+    await place.connect(holder.pid);
     const pid = await onlyChildOf(await onlyChildOf(holder.pid));
-    const enter = ['--mount', '--net', '--pid', '--uts', '--ipc', '--cgroup', '--'];
-    const exec: SystemdHost['exec'] = (program, ...args) =>
-      runCommand('nsenter', ['--target', String(pid), ...enter, program, ...args]);
-    await waitUntil('systemd to be up', async () => {
-      const { stdout, stderr } = await exec('systemctl', 'is-system-running');
-      if (stdout.trim() === 'running') return true;
+    const enter = enterNamespaces(pid, [...NAMESPACES, '--cgroup'], { LC_ALL: 'C.UTF-8' });
+    const [program, ...args] = enter(['systemctl', 'is-system-running']);
+    const isUp = async (): Promise<boolean> => {
+      const { stdout, stderr } = await runCommand(program, args);
+      if (/running|degraded/.test(stdout)) return true;
       throw new Error(stdout + stderr);
-    });
-    const property: SystemdHost['property'] = async (unit, name) =>
-      (await exec('systemctl', 'show', '--value', '-p', name, '--', unit)).stdout.trim();
-    return { exec, property, dispose };
+    };
+    await waitUntil(`systemd at ${place.name}`, isUp, { timeoutMs: 600_000, everyMs: 200 });
+    return { pid, enter, cutPower };
   } catch (error) {
-    await dispose();
+    await cutPower();
     throw error;
   }
 }
 
-/** Control groups outlive what ran in them. */
-const removeGroup = `mount -t cgroup2 cgroup2 /mnt && find "/mnt/$1" -depth -type d -exec rmdir {} +`;
+/** This machine's own systemd and programs, with these units by file name, and no others. */
+export const withUnits =
+  (units: Readonly<Record<string, string>>): Boot =>
+  (place) => {
+    mkdirSync(join(place.folder, 'units'), { recursive: true });
+    for (const [name, text] of Object.entries(units))
+      writeFileSync(join(place.folder, 'units', name), text);
+    return bootSystemd(place, []);
+  };
+
+/** The system in a folder, which shares only the kernel with this machine. It sees the folder `given` as /srv. */
+export const withSystem =
+  (system: () => Promise<string>, given: string): Boot =>
+  async (place) => {
+    writeFileSync(join(place.folder, 'hosts'), place.knownHosts);
+    return bootSystemd(place, [await system(), given]);
+  };
+
+export const unitProperty = (host: Host, unit: string, name: string): Promise<string> =>
+  host.say(`systemctl show --value -p ${name} -- ${unit}`);

@@ -1,10 +1,9 @@
 // Fresh Debian systems as hosts in one network.
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { runIp } from '../lab/lab-host.ts';
-import { holdNamespaces } from '../lab/namespace-holder.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
+import { withSystem } from '../lab/systemd-host.ts';
 import { runOrThrow } from '../support/run-command.ts';
-import { boot, type Container } from './container.ts';
 
 const MINUTES = 60_000;
 const cache = resolve('node_modules/.cache/geobooth-systems');
@@ -41,67 +40,23 @@ export async function makePackage(
 export const install = (file: string): string =>
   `DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-downgrades /srv/${file}`;
 
-export interface HostPlan {
+export interface SystemPlan {
   readonly address: string;
   readonly system: () => Promise<string>;
 }
 
-export interface FreshHosts<Name extends string> {
-  host(name: Name): Container;
-  cutPower(name: Name): Promise<void>;
-  /** Boots the host with what it has on its disk. Its address comes up while it boots. */
-  restorePower(name: Name): Promise<void>;
-  dispose(): Promise<void>;
-}
-
-/** `given` is seen as /srv on all hosts. */
+/** All hosts see `given` as /srv. */
 export async function freshHosts<Name extends string>(
-  plans: Readonly<Record<Name, HostPlan>>,
-  { folder, given }: { readonly folder: string; readonly given: string },
-): Promise<FreshHosts<Name>> {
+  plans: Readonly<Record<Name, SystemPlan>>,
+  given: string,
+): Promise<Lab<Name>> {
   const names = Object.keys(plans) as Name[];
-  const bridge = await holdNamespaces(['--net'], ['-c', 'echo ready; while read -r _; do :; done']);
-  await runIp(bridge, ['link add bridge0 type bridge', 'link set bridge0 up']);
-  const hosts = new Map<Name, Container>();
-  let ports = 0;
-  const dispose = async (): Promise<void> => {
-    await Promise.all([...hosts.values()].map((each) => each.dispose()));
-    await bridge.dispose();
-  };
-  const connect = async (name: Name, { pid }: Container['holder']): Promise<void> => {
-    const port = `port-${String((ports += 1))}`;
-    // The same hardware address after each boot, which the other hosts have cached.
-    const mac = `02:00:00:00:00:0${String(names.indexOf(name) + 1)}`;
-    await runIp(bridge, [
-      `link add ${port} type veth peer name eth0 address ${mac} netns ${String(pid)}`,
-      `link set ${port} master bridge0 up`,
-    ]);
-  };
-  const restorePower = async (name: Name): Promise<void> => {
-    const { address, system } = plans[name];
-    const onNetwork = async (holder: Container['holder']): Promise<void> => {
-      await connect(name, holder);
-      await runIp(holder, [`addr add ${address}/16 dev eth0`, 'link set eth0 up']);
-    };
-    const own = join(folder, name);
-    hosts.set(name, await boot({ name, system: await system(), own, given, onNetwork }));
-  };
-  const host = (name: Name): Container => {
-    const found = hosts.get(name);
-    if (found === undefined) throw new Error(`${name} has no power`);
-    return found;
-  };
-  const cutPower = async (name: Name): Promise<void> => {
-    await host(name).dispose();
-    hosts.delete(name);
-  };
-  try {
-    for (const name of names) await restorePower(name);
-    const lines = names.map((name) => `${plans[name].address} ${name}`).join('\n');
-    for (const name of names) await host(name).say(`cat >>/etc/hosts <<'END'\n${lines}\nEND`);
-    return { host, cutPower, restorePower, dispose };
-  } catch (error) {
-    await dispose();
-    throw error;
-  }
+  // One after the other, because two hosts may need the same system.
+  for (const name of names) await plans[name].system();
+  const planOf = (name: Name) => ({
+    name,
+    ...plans[name],
+    boot: withSystem(plans[name].system, given),
+  });
+  return createLab({ hosts: names.map(planOf) });
 }

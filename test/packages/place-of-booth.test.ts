@@ -3,7 +3,8 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createLab, type Lab } from '../lab/ring-lab.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { describeWith } from '../support/requirements.ts';
 import { runOrThrow } from '../support/run-command.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
@@ -38,7 +39,10 @@ describeWith(needs, 'the package on a host with booth', () => {
       ['core/packaging/package/build.mjs', '--quick', 'deb', arch],
       { env, timeoutMs: BUILD_MS },
     );
-    lab = await createLab({ hosts: [{ name: 'alpha', address: '192.0.2.1' }] });
+    lab = await createLab({
+      boot: withClusterShim,
+      hosts: [{ name: 'alpha', address: '192.0.2.1' }],
+    });
     await say(copies);
     const name = readdirSync(env.GEOBOOTH_PACKAGES).find((each) => each.endsWith('.deb')) ?? '';
     await say(`dpkg --install ${join(env.GEOBOOTH_PACKAGES, name)}`);

@@ -56,7 +56,7 @@ describeWith(needs, 'a site that stops more slowly than its successor', () => {
   test.concurrent('is waited for when it is cut off', () =>
     play(
       async ({ ring, holder, other }) => {
-        await holder.host.cutOff();
+        await ring.lab.network.cutOff(holder.name);
         await untilRunning(ring, other);
       },
       { ...lease, stops },
@@ -114,7 +114,7 @@ describeWith(needs, 'a holder in maintenance mode that is cut off', () => {
     const { ring, holder } = cast;
     await geoAt(holder, 'property', 'set', 'maintenance-mode=true');
     await untilRenewed(ring, holder);
-    await holder.host.cutOff();
+    await ring.lab.network.cutOff(holder.name);
     await expectNoFailover(cast);
   }
 
@@ -122,7 +122,7 @@ describeWith(needs, 'a holder in maintenance mode that is cut off', () => {
     play(async (cast) => {
       const { ring, holder, other } = cast;
       await cutInMaintenance(cast);
-      await holder.host.heal();
+      await ring.lab.network.heal();
       await waitForLeader(ring, holder.name, ring.members);
       await untilRenewed(ring, holder);
       await geoAt(holder, 'property', 'set', 'maintenance-mode=false');
@@ -130,7 +130,7 @@ describeWith(needs, 'a holder in maintenance mode that is cut off', () => {
       const { ledger } = await evidenceOf(ring, holder.name);
       expect(ledger.filter(({ action }) => action === 'stop')).toEqual([]);
       // The pause has ended with the maintenance.
-      await holder.host.cutOff();
+      await ring.lab.network.cutOff(holder.name);
       await untilRunning(ring, other);
     }, patientLease),
   );
@@ -166,9 +166,9 @@ describeWith(needs, 'the service keeps running with the same fencing token', () 
         routine(async ({ ring, holder, other, arbitrator }) => {
           const { expireMs, renewalMs } = patientLease;
           for (const member of [other, arbitrator]) {
-            await member.host.cutOff();
+            await ring.lab.network.cutOff(member.name);
             await untilRenewed(ring, holder, (2 * expireMs) / renewalMs);
-            await member.host.heal();
+            await ring.lab.network.heal();
             await waitForLeader(ring, holder.name, [member]);
             await untilRenewed(ring, holder);
           }

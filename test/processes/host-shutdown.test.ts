@@ -5,7 +5,9 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { bootSystemd, type SystemdHost } from '../lab/systemd-host.ts';
+import type { Host } from '../lab/host.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
+import { withUnits, unitProperty } from '../lab/systemd-host.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -24,14 +26,15 @@ const [here, there, arbitrator] = members;
 
 describeWith(needs, 'a host that shuts down', () => {
   let folder: TemporaryDirectory;
-  let host: SystemdHost;
+  let lab: Lab;
+  let host: Host;
   const place = (name: string): string => join(folder.path, name);
   const configOf = (member: string): string => `-c ${place(`${member}/ring.conf`)}`;
   const daemonOf = (member: string): string =>
     `${join(distDirectory, 'boothd')} daemon ${configOf(member)} -l ${place(`${member}/pid`)}`;
   const geo = async (member: string, line: string): Promise<string> => {
     const words = `${line} ${configOf(member)}`.split(' ');
-    const { code, stdout, stderr } = await host.exec(join(distDirectory, 'geo'), ...words);
+    const { code, stdout, stderr } = await host.exec(join(distDirectory, 'geo'), words);
     if (code !== 0) throw new Error(`${line}: ${stdout}${stderr}`);
     return stdout;
   };
@@ -41,7 +44,7 @@ describeWith(needs, 'a host that shuts down', () => {
     };
     return tickets[0]?.leader;
   };
-  const stateOf = (): Promise<string> => host.property('geobooth', 'ActiveState');
+  const stateOf = (): Promise<string> => unitProperty(host, 'geobooth', 'ActiveState');
   const calls = (): readonly string[] =>
     existsSync(place('calls')) ? readFileSync(place('calls'), 'utf8').trimEnd().split('\n') : [];
 
@@ -71,7 +74,7 @@ describeWith(needs, 'a host that shuts down', () => {
        esac\n`,
     );
     chmodSync(agent, 0o755);
-    host = await bootSystemd(folder.path, {
+    const boot = withUnits({
       'geobooth.service': `[Unit]
 After=network-online.target
 [Service]
@@ -83,16 +86,17 @@ TimeoutStopSec=5
 `,
       'page.service': `[Service]\nExecStart=/bin/sleep infinity\nExecStop=/bin/sh -c 'echo stop unit >>${place('calls')}'\n`,
     });
-    for (const member of [there, arbitrator])
-      await host.exec(...(daemonOf(member).split(' ') as [string]));
+    lab = await createLab({ hosts: [{ name: 'alpha', address: '10.77.0.1', boot }] });
+    host = lab.host('alpha');
+    for (const member of [there, arbitrator]) await host.run(daemonOf(member));
   });
   afterAll(async () => {
-    await host.dispose();
+    await lab.dispose();
     await folder.remove();
   });
 
   it('stops its resources in order, then another site has the ticket', async () => {
-    const { code, stderr } = await host.exec('systemctl', 'start', 'geobooth');
+    const { code, stderr } = await host.run('systemctl start geobooth');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     // With the ticket here first, tying the resources to it stops none of those that already run.
     await geo(there, `booth ticket grant t ${here}`);
@@ -101,14 +105,14 @@ TimeoutStopSec=5
       await geo(here, `resource create ${name} ${agent} --force --group g`);
     await geo(here, 'constraint ticket add t g');
     await waitUntil('the resources', () => existsSync(place('running-second')), WAIT);
-    await host.exec('systemctl', 'start', '--no-block', 'shutdown.target');
+    await host.run('systemctl start --no-block shutdown.target');
     // Long before the lease of two minutes would end.
     await waitUntil('the other site', async () => (await holder()) === there, WAIT);
     expect(calls()).toEqual(['stop second', 'stop unit', 'stop first']);
     await waitUntil('the daemon to end', async () => (await stateOf()) === 'inactive', WAIT);
-    expect(await host.property('geobooth', 'Result')).toBe('success');
+    expect(await unitProperty(host, 'geobooth', 'Result')).toBe('success');
     // Nothing is left that would have to be killed.
-    const { stdout } = await host.exec('ps', '-eo', 'args');
+    const { stdout } = await host.run('ps -eo args');
     expect(stdout.split('\n').filter((line) => line.includes(place(here)))).toEqual([]);
   }, 120_000);
 });

@@ -2,7 +2,9 @@
 // system, an address, a web server and a dummy, in one group under one ticket.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createLab, type LabHost } from '../lab/ring-lab.ts';
+import type { Host } from '../lab/host.ts';
+import { createLab } from '../lab/lab.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { apacheConfig } from '../support/apache-config.ts';
 import { printPrimitive } from '../support/primitive-xml.ts';
 import {
@@ -22,7 +24,7 @@ export const ADDRESS = '10.77.0.50';
 export const PORT = 8077;
 
 export interface AgentsHost {
-  readonly host: LabHost;
+  readonly host: Host;
   /** Where the file system is mounted. */
   readonly www: string;
   /** What the dummy leaves while it runs. */
@@ -55,7 +57,10 @@ export interface Content {
 
 /** Makes the host; nothing runs yet. By default it has the group of four. */
 export async function makeAgentsHost(content?: (folder: string) => Content): Promise<AgentsHost> {
-  const lab = await createLab({ hosts: [{ name: 'alpha', address: '10.77.0.1' }] });
+  const lab = await createLab({
+    boot: withClusterShim,
+    hosts: [{ name: 'alpha', address: '10.77.0.1' }],
+  });
   const host = lab.host('alpha');
   const place = (name: string): string => join(host.folder, name);
   const files = writeFiles(host.folder, content);

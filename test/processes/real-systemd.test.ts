@@ -5,7 +5,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { bootSystemd, type SystemdHost } from '../lab/systemd-host.ts';
+import type { Host } from '../lab/host.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
+import { withUnits, unitProperty } from '../lab/systemd-host.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -22,21 +24,22 @@ const WAIT = { timeoutMs: 60_000, everyMs: 200 };
 
 describeWith(needs, 'under a real systemd', () => {
   let folder: TemporaryDirectory;
-  let host: SystemdHost;
+  let lab: Lab;
+  let host: Host;
   const place = (name: string): string => join(folder.path, name);
   const geo = (line: string) =>
-    host.exec(join(distDirectory, 'geo'), ...line.split(' '), '-c', place('ring.conf'));
+    host.exec(join(distDirectory, 'geo'), [...line.split(' '), '-c', place('ring.conf')]);
   const until = (unit: string, state: string): Promise<unknown> =>
     waitUntil(
       `${unit} to be ${state}`,
       async () => {
-        const seen = await host.property(unit, 'ActiveState');
+        const seen = await unitProperty(host, unit, 'ActiveState');
         if (seen === state) return true;
         throw new Error(`${seen}; ${(await geo('status')).stdout}`);
       },
       WAIT,
     );
-  const pidOf = (unit: string): Promise<string> => host.property(unit, 'MainPID');
+  const pidOf = (unit: string): Promise<string> => unitProperty(host, unit, 'MainPID');
 
   beforeAll(async () => {
     folder = await makeTemporaryDirectory('systemd');
@@ -47,7 +50,7 @@ describeWith(needs, 'under a real systemd', () => {
     );
     writeFileSync(place('ring.local.conf'), `state-dir = ${place('state')}\napi-listen = off\n`);
     const daemon = `${join(distDirectory, 'boothd')} daemon -S -c ${place('ring.conf')}`;
-    host = await bootSystemd(folder.path, {
+    const boot = withUnits({
       'geobooth.service': `[Unit]
 Wants=network-online.target
 After=network-online.target
@@ -61,14 +64,16 @@ KillMode=process
       'stubborn.service': `[Service]\nRestart=always\nTimeoutStopSec=600\nExecStart=/bin/sh -c "trap '' TERM; setsid sleep 901 & sleep 902"\n`,
       'page.service': `[Service]\nExecStartPre=/usr/bin/test ! -e ${place('broken')}\nExecStart=/bin/sleep infinity\n`,
     });
+    lab = await createLab({ hosts: [{ name: 'alpha', address: '10.77.0.1', boot }] });
+    host = lab.host('alpha');
   });
   afterAll(async () => {
-    await host.dispose();
+    await lab.dispose();
     await folder.remove();
   });
 
   it('the daemon tells when it serves', async () => {
-    const { code, stderr } = await host.exec('systemctl', 'start', 'geobooth');
+    const { code, stderr } = await host.run('systemctl start geobooth');
     expect(stderr).toBe('');
     expect(code).toBe(0);
     expect(existsSync(place('lock'))).toBe(true);
@@ -78,16 +83,16 @@ KillMode=process
   it('a unit runs when its ticket is granted', async () => {
     const made = await geo('resource create page systemd:page op monitor interval=1s --wait');
     expect(made).toMatchObject({ code: 0, stderr: '' });
-    expect(await host.property('page', 'ActiveState')).toBe('active');
+    expect(await unitProperty(host, 'page', 'ActiveState')).toBe('active');
     expect(await geo('constraint ticket add t page --wait')).toMatchObject({ code: 0 });
-    expect(await host.property('page', 'ActiveState')).toBe('inactive');
+    expect(await unitProperty(host, 'page', 'ActiveState')).toBe('inactive');
     expect(await geo('booth ticket grant t')).toMatchObject({ code: 0 });
     await until('page', 'active');
   });
 
   it('a unit that is killed is started again', async () => {
     const before = await pidOf('page');
-    await host.exec('systemctl', 'kill', '-s', 'KILL', 'page');
+    await host.run('systemctl kill -s KILL page');
     await waitUntil(
       'another process',
       async () => !['0', before].includes(await pidOf('page')),
@@ -98,16 +103,16 @@ KillMode=process
 
   it('a unit goes on while the daemon is killed and started again, and is looked after', async () => {
     const [daemon, page] = [await pidOf('geobooth'), await pidOf('page')];
-    await host.exec('systemctl', 'kill', '--kill-who=main', '-s', 'KILL', 'geobooth');
+    await host.run('systemctl kill --kill-who=main -s KILL geobooth');
     await waitUntil(
       'another daemon',
       async () => !['0', daemon].includes(await pidOf('geobooth')),
       WAIT,
     );
     await until('geobooth', 'active');
-    expect(await host.exec('systemctl', 'restart', 'geobooth')).toMatchObject({ code: 0 });
+    expect(await host.run('systemctl restart geobooth')).toMatchObject({ code: 0 });
     expect(await pidOf('page')).toBe(page);
-    await host.exec('systemctl', 'kill', '-s', 'KILL', 'page');
+    await host.run('systemctl kill -s KILL page');
     await waitUntil(
       'another process',
       async () => !['0', page].includes(await pidOf('page')),
@@ -123,7 +128,7 @@ KillMode=process
       /^Error: page is not running: its start on \S+ failed: Job for page\.service failed/,
     );
     rmSync(place('broken'));
-    await host.exec('systemctl', 'reset-failed', 'page');
+    await host.run('systemctl reset-failed page');
     expect(await geo('resource cleanup page')).toMatchObject({ code: 0 });
     await until('page', 'active');
   });
@@ -136,15 +141,15 @@ KillMode=process
     ).toMatchObject({ code: 0 });
     expect(await geo('booth ticket grant k -w')).toMatchObject({ code: 0 });
     await until('stubborn', 'active');
-    expect(await host.property('stubborn', 'Restart')).toBe('no');
-    await host.exec('systemctl', 'stop', 'geobooth');
+    expect(await unitProperty(host, 'stubborn', 'Restart')).toBe('no');
+    await host.run('systemctl stop geobooth');
     await waitUntil(
       'its processes to end',
-      async () => (await host.exec('pgrep', '-f', '^sleep 90[12]')).code === 1,
+      async () => (await host.exec('pgrep', ['-f', '^sleep 90[12]'])).code === 1,
       WAIT,
     );
-    expect(await host.property('stubborn', 'NRestarts')).toBe('0');
-    await host.exec('systemctl', 'start', 'geobooth');
+    expect(await unitProperty(host, 'stubborn', 'NRestarts')).toBe('0');
+    await host.run('systemctl start geobooth');
     await until('stubborn', 'active');
     await geo('booth ticket revoke k');
     await waitUntil('the kill after a revoke', async () => (await pidOf('stubborn')) === '0', WAIT);
@@ -153,7 +158,7 @@ KillMode=process
   it('a unit stops with its ticket', async () => {
     expect(await geo('booth ticket revoke t')).toMatchObject({ code: 0 });
     await until('page', 'inactive');
-    expect(await host.exec('systemctl', 'stop', 'geobooth')).toMatchObject({ code: 0 });
-    expect(await host.property('geobooth', 'Result')).toBe('success');
+    expect(await host.run('systemctl stop geobooth')).toMatchObject({ code: 0 });
+    expect(await unitProperty(host, 'geobooth', 'Result')).toBe('success');
   });
 });

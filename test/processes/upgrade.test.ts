@@ -26,9 +26,9 @@ const stop = { takesMs: 1000, timeoutMs: 3000 };
 const times = { renewalMs: 1250, timeoutMs: 300, stops: [stop, stop] };
 
 async function failOver(ring: ChaosRing, from: ChaosMember, to: ChaosMember): Promise<void> {
-  await from.host.cutOff();
+  await ring.lab.network.cutOff(from.name);
   await untilRunning(ring, to);
-  await from.host.heal();
+  await ring.lab.network.heal();
   await waitForLeader(ring, to.name, ring.members);
   await untilRenewed(ring, to);
 }

@@ -1,7 +1,8 @@
 /** A ring that the `geo apply` of a release has made: how it is stored, and what the commands of the ring file answer on it. */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chapterAddresses, makeHosts, type Hosts } from '../interop/chapter/hosts.ts';
+import { chapterAddresses, makeHosts } from '../interop/chapter/hosts.ts';
+import type { Lab } from '../lab/lab.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { factsOf } from './facts.ts';
 import { filesIn, readFiles, subfolder, write, writeFiles, type Files } from './host-files.ts';
@@ -22,14 +23,14 @@ const holders = { web: 'paris', store: 'lyon' } as const;
 
 const PRELUDE = 'cd /etc/booth; edit() { sed "$1" ring.yaml >edited.yaml; }';
 
-async function say(hosts: Hosts<Host>, host: Host, line: string, exit = 0): Promise<string> {
+async function say(hosts: Lab<Host>, host: Host, line: string, exit = 0): Promise<string> {
   const { code, stdout, stderr } = await hosts.run(host, `${PRELUDE}; ${line}`);
   if (code !== exit) throw new Error(`${host}: ${line}: exit ${code}\n${stdout}${stderr}`);
   return stdout;
 }
 
 /** Runs `use` on hosts that have the units, and `files` in /etc/booth. */
-async function withHosts<T>(files: Files, use: (hosts: Hosts<Host>) => Promise<T>): Promise<T> {
+async function withHosts<T>(files: Files, use: (hosts: Lab<Host>) => Promise<T>): Promise<T> {
   const names = Object.values(hostOf);
   const hosts = await makeHosts({ ...chapterAddresses, nice: '192.168.44.100' }, names);
   try {

@@ -1,7 +1,7 @@
 // How long a ticket is with nobody when its site dies: from the end of the dead holder's lease to
 // the grant in the other site's cluster. Rings of both kinds run side by side.
 import { readTicketCalls, changeOf, ticketOf, type TicketCall } from '../../lab/cluster-shim.ts';
-import type { LabHost } from '../../lab/ring-lab.ts';
+import type { Host } from '../../lab/host.ts';
 import { addressOf } from '../../lab/standard-ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { quantile } from '../measure.ts';
@@ -85,7 +85,7 @@ async function measureOne(context: PartContext, kind: BenchRing['kind']): Promis
   return takeOver.beganAt - (granted.beganAt + expireMs);
 }
 
-const grantsAt = async (host: LabHost, ticket: string): Promise<readonly TicketCall[]> => {
-  const calls = await readTicketCalls(host.clusterFolder);
+const grantsAt = async (host: Host, ticket: string): Promise<readonly TicketCall[]> => {
+  const calls = await readTicketCalls(host);
   return calls.filter((call) => ticketOf(call) === ticket && changeOf(call) === 'grant');
 };

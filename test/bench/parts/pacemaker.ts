@@ -1,8 +1,8 @@
 // A site that held hundreds of tickets dies, and another one takes them all over into a real Pacemaker cluster. Beside
 // it, in the same cluster while it holds nothing yet: some more as booth stores them, one crm_ticket after the other.
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Host } from '../../lab/host.ts';
 import type { Member } from '../../lab/members.ts';
-import type { LabHost } from '../../lab/ring-lab.ts';
 import { addressOf } from '../../lab/standard-ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { quantile } from '../measure.ts';
@@ -58,7 +58,7 @@ export const pacemakerPart: Part = {
 };
 
 /** Each ticket has something tied to it, so that each lease is to be ended by the cluster. */
-async function tieToAll(site: LabHost, tickets: readonly string[]): Promise<void> {
+async function tieToAll(site: Host, tickets: readonly string[]): Promise<void> {
   const ties = tickets.map(
     (ticket, index) => `<rsc_ticket id="tie-${String(index)}" ticket="${ticket}" rsc="web"/>`,
   );
@@ -81,7 +81,7 @@ async function killWithAllLeases({ process }: Member): Promise<void> {
   await process.kill();
 }
 
-const storedTickets = async (site: LabHost): Promise<string> =>
+const storedTickets = async (site: Host): Promise<string> =>
   (await site.exec('cibadmin', ['--query', '--xpath', '//tickets'])).stdout;
 
 /** For each ticket, from its election to the cluster's word that it is granted. */
@@ -115,7 +115,7 @@ const loop = `for ticket; do
   crm_ticket -t "$ticket" -g --force -S owner --attr-value=1 -S expires --attr-value=1 -S term --attr-value=9 -S booth-cfg-name --attr-value=booth
 done`;
 
-async function oneByOneMs(site: LabHost, tickets: readonly string[]): Promise<number> {
+async function oneByOneMs(site: Host, tickets: readonly string[]): Promise<number> {
   const { code, stderr, elapsedMs } = await site.exec('bash', ['-c', loop, 'bash', ...tickets], {
     timeoutMs: LIMIT_MS,
   });

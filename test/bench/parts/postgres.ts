@@ -9,9 +9,9 @@ import {
   sites,
   type DatabaseHosts,
 } from '../../interop/postgres/database-hosts.ts';
-import { delayBetween } from '../../interop/postgres/links.ts';
 import { INCLUDED, PASSWORD_FILE, startPgBouncer } from '../../interop/postgres/pgbouncer.ts';
 import { startLoad, untilProtected, type Noticed } from '../../interop/postgres/under-load.ts';
+import { roundTripOf } from '../../lab/line.ts';
 import { barChart } from '../chart.ts';
 import {
   allLinksDown,
@@ -40,8 +40,7 @@ async function contender(
 ): Promise<Contender> {
   const hosts = await makeDatabaseHostsWithDisks();
   context.onEnd(() => hosts.dispose());
-  const line = await delayBetween(hosts, hostNames, ROUND_TRIP_MS);
-  context.onEnd(() => Promise.resolve(line.kill()));
+  await hosts.network.disturb(hostNames, hostNames, roundTripOf(ROUND_TRIP_MS));
   return { ...(await make(hosts)), name, primary: sites[0] };
 }
 

@@ -1,6 +1,6 @@
 // What a calm site costs its host when its Pacemaker cluster has many resources. Other members ask it every 10 s what runs.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LabHost } from '../../lab/ring-lab.ts';
+import type { Host } from '../../lab/host.ts';
 import { addressOf } from '../../lab/standard-ring.ts';
 import type { Part } from '../part.ts';
 import { runProbe } from '../probe.ts';
@@ -48,7 +48,7 @@ export const resourcesPart: Part = {
 };
 
 /** Resolves when so many resources run under the ticket. */
-async function runResources(site: LabHost, count: number, ticket: string): Promise<void> {
+async function runResources(site: Host, count: number, ticket: string): Promise<void> {
   const ids = Array.from({ length: count }, (_, index) => `r${String(index)}`);
   const resources = ids.map(
     (id) => `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"/>`,

@@ -1,7 +1,9 @@
 // One arbitrator for 500 rings, beside 50 arbitrators of booth whose figures are multiplied by ten.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createLab, type LabHost } from '../../lab/ring-lab.ts';
+import type { Host } from '../../lab/host.ts';
+import { createLab } from '../../lab/lab.ts';
+import { withClusterShim } from '../../lab/plain-host.ts';
 import type { BackgroundProcess } from '../../support/background-process.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { printConfiguration, writeKey } from '../../support/ring-daemon.ts';
@@ -18,7 +20,7 @@ const [RINGS, BOOTHS] = [500, 50];
 const SETTLING_ROUNDS = 3;
 const ROUNDS = 3;
 
-function writeRings(host: LabHost, count: number, portOf: (index: number) => number) {
+function writeRings(host: Host, count: number, portOf: (index: number) => number) {
   const folder = join(host.folder, `rings-${String(count)}`);
   mkdirSync(folder);
   for (let index = 0; index < count; index += 1) {
@@ -37,7 +39,7 @@ function writeRings(host: LabHost, count: number, portOf: (index: number) => num
 
 /** The figures are scaled to `RINGS`. */
 async function measure(
-  host: LabHost,
+  host: Host,
   daemons: readonly BackgroundProcess[],
   plan: ReturnType<typeof writeRings> & { readonly withReports: boolean; readonly rounds: number },
 ) {
@@ -59,7 +61,10 @@ export const ringsPart: Part = {
   needs: ['linux', 'root', 'namespaces', 'geobooth-build', 'debian-booth'],
   limitSecs: { full: 400, quick: 400 },
   run: async (context) => {
-    const lab = await createLab({ hosts: [{ name: 'arbitrator', address: '10.77.0.3' }] });
+    const lab = await createLab({
+      boot: withClusterShim,
+      hosts: [{ name: 'arbitrator', address: '10.77.0.3' }],
+    });
     context.onEnd(() => lab.dispose());
     const host = lab.host('arbitrator');
     const theirRings = {

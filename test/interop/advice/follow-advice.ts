@@ -3,8 +3,8 @@ import { expect } from 'vitest';
 import { askLocal } from '../../../core/client/ask-local.ts';
 import type { Readiness } from '../../../core/ring/view/explanation.ts';
 import { nameOf, withNames } from '../../../core/ring/view/member-names.ts';
+import type { Lab } from '../../lab/lab.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import type { Hosts } from '../chapter/hosts.ts';
 import { entriesOf, oneLine, type PrintedStep, stepsIn } from './printed-advice.ts';
 
 /** test/advice.test.ts reads `problem` and `runs` from the sources, so write them as literals, in this order. */
@@ -38,7 +38,7 @@ export interface Advice {
 }
 
 export interface AdvisedRing {
-  readonly hosts: Hosts<string>;
+  readonly hosts: Lab<string>;
   /** The hosts of the members, by each name or address that a text may use. */
   readonly hostOf: (member: string) => string;
   readonly members: readonly string[];
@@ -49,8 +49,7 @@ export interface AdvisedRing {
 export const PATIENCE = { timeoutMs: 120_000, everyMs: 1000 };
 
 /** The root directory of a host, as seen from outside. It throws if the power is cut. */
-export const rootOf = (hosts: Hosts<string>, host: string): string =>
-  `/proc/${hosts.inside(host)[1]}/root`;
+export const rootOf = (hosts: Lab<string>, host: string): string => hosts.host(host).pathOf('');
 
 /** Much cheaper than a process of `geo status`, which shows the same document. */
 export async function readinessAt(

@@ -2,9 +2,7 @@
 import { distDirectory } from '../../support/requirements.ts';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { shellLine } from '../chapter/store-host.ts';
 import {
-  addresses,
   type DatabaseHosts,
   makeDatabaseHosts,
   setUpRing,
@@ -22,13 +20,7 @@ const GROUP = 'booth-booth-group';
 async function pacemakerLab(register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> {
   const hosts = await makeDatabaseHosts(SPARE);
   register(hosts);
-  const nodes = [node, SPARE].map((name) => ({
-    name,
-    address: addresses[name],
-    folder: hosts.folderOf(name),
-    exec: (program, args = [], { input = '' } = {}) =>
-      hosts.run(name, shellLine([program, ...args]), String(input)),
-  }));
+  const nodes = [node, SPARE].map(hosts.host);
   for (const { name } of nodes)
     await hosts.say(name, `ln -s ${distDirectory}/agents /usr/lib/ocf/resource.d/geobooth`);
   await startPacemakerSite('lyon', nodes);

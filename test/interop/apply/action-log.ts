@@ -1,5 +1,5 @@
 /** Dummy resources that log their actions at each site, so that a test can check the order afterwards. */
-import type { Hosts } from '../chapter/hosts.ts';
+import type { Lab } from '../../lab/lab.ts';
 
 export const ACTION_LOG = '/run/actions';
 
@@ -9,7 +9,7 @@ export const logged = (name: string, state: string, more = ''): string =>
 
 /** The starts and stops at a host since the last call. */
 export async function takeActions<Name extends string>(
-  hosts: Hosts<Name>,
+  hosts: Lab<Name>,
   host: Name,
 ): Promise<string[]> {
   const { stdout } = await hosts.run(host, `cat ${ACTION_LOG}; : >${ACTION_LOG}`);

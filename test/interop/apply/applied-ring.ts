@@ -1,6 +1,6 @@
 // Hosts on which a ring file is applied, and what the commands say about it as JSON.
 import { expect } from 'vitest';
-import type { Hosts } from '../chapter/hosts.ts';
+import type { Lab } from '../../lab/lab.ts';
 import { unitFile } from '../chapter/typed-pages.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -19,7 +19,7 @@ export const atLabAddresses = (text: string) =>
     .replace('192.0.2.2', '192.168.22.100')
     .replace('192.0.2.3', '192.168.99.100');
 
-export function operate<Name extends string>(hosts: Hosts<Name>, names: readonly Name[]) {
+export function operate<Name extends string>(hosts: Lab<Name>, names: readonly Name[]) {
   for (const unit of ['booth@.service', 'geobooth-host.service'] as const)
     for (const host of names) hosts.write(host, `etc-systemd-system/${unit}`, unitFile(unit));
   const say = async (host: Name, line: string, input = '', exit = 0) => {

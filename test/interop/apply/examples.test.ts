@@ -194,7 +194,7 @@ describeWith([...labNeeds, 'ansible'], 'the playbook', () => {
     for (const [name, host] of Object.entries({ paris, lyon, cloud }))
       writeFileSync(
         `${folder}/python-${name}`,
-        `#!/bin/sh\nexec nsenter ${shellLine(hosts.inside(host))} 'exec /usr/bin/python3 "$@"' - "$@"\n`,
+        `#!/bin/sh\nexec ${shellLine(hosts.host(host).running().enter(['/usr/bin/python3']))} "$@"\n`,
         { mode: 0o755 },
       );
     const play = async (text: string, exit: number) => {

@@ -1,8 +1,9 @@
 /** A ring in which paris runs the current programs, and the other members those of 0.6.0, is changed from either release. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Lab } from '../../lab/lab.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { chapterAddresses, makeHosts, type Hosts } from '../chapter/hosts.ts';
+import { chapterAddresses, makeHosts } from '../chapter/hosts.ts';
 import { actionsWithoutVolume, logged, takeActions } from './action-log.ts';
 import { cloud, labNeeds, lyon, operate, paris, SLOW } from './applied-ring.ts';
 
@@ -33,7 +34,7 @@ tickets:
 ${file.added.map((name) => `      - ${logged(name, name, ', after: []')}\n`).join('')}`;
 
 describeWith(labNeeds, 'a ring with members of 0.6.0', () => {
-  let hosts: Hosts<Name>;
+  let hosts: Lab<Name>;
   let ring: ReturnType<typeof operate<Name>>;
   beforeAll(async () => {
     const released = await buildRelease(RELEASE);

@@ -1,6 +1,5 @@
 /** A file for two sites that each have two real Pacemaker nodes. */
 import { afterAll, expect, test } from 'vitest';
-import { shellQuoted } from '../../../core/host/lock-file.ts';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
@@ -35,16 +34,9 @@ describeWith(
     test('sets up a protected service', SLOW, async () => {
       hosts = await makeHosts(addresses, Object.keys(addresses));
       ring = operate(hosts, Object.keys(addresses));
-      const nodeOf = (name) => ({
-        name,
-        address: addresses[name],
-        folder: hosts.folderOf(name),
-        exec: (program, args = [], { input = '' } = {}) =>
-          hosts.run(name, [program, ...args].map(shellQuoted).join(' '), String(input)),
-      });
       await Promise.all(
         Object.values(sites).map((names, index) =>
-          startPacemakerSite(`site${index}`, names.map(nodeOf)),
+          startPacemakerSite(`site${index}`, names.map(hosts.host)),
         ),
       );
       for (const node of nodes) {

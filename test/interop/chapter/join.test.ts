@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { printInvitation, readInvitation } from '../../../core/api/invitation.ts';
-import { startPacemakerSite, type ClusterNode } from '../../lab/pacemaker-site.ts';
+import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
 import { findFaketime } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -175,12 +175,9 @@ describeWith([...needs, 'pacemaker'], 'a site whose cluster brings up its addres
         for (const host of [inviter, 'arbitrator-node'] as const)
           made.write(host, `etc-systemd-system/${name}`, unitFile(name));
       const address = '192.168.11.7';
-      const route = 'ip route add default via 192.168.11.1';
+      const route = 'ip route add default via 192.168.11.254';
       await done(inviter, `ip addr flush eth0; ip addr add ${address}/24 dev eth0; ${route}`);
-      const exec: ClusterNode['exec'] = (program, args = [], { input } = {}) =>
-        made.run(inviter, [program, ...args.map((arg) => `'${arg}'`)].join(' '), input);
-      const folder = made.folderOf(inviter);
-      await startPacemakerSite('site1', [{ name: inviter, address, folder, exec }]);
+      await startPacemakerSite('site1', [{ ...made.host(inviter), address }]);
 
       const members = 'sites 192.168.11.100 192.168.22.100 arbitrators 192.168.99.100';
       await done(inviter, `geo booth setup ${members} tickets db expire=60 timeout=5 retries=3`);

@@ -2,10 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Lab } from '../../lab/lab.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { TIE_DUMMY } from './dummy-ring.ts';
-import { chapterAddresses, hostNames, makeHosts, type Hosts } from './hosts.ts';
+import { chapterAddresses, hostNames, makeHosts } from './hosts.ts';
 import {
   alertmanagerYml,
   monitoring,
@@ -56,7 +57,7 @@ const mailServer = `require('node:net').createServer((socket) => {
 }).listen(25)`;
 
 describeWith(needs, 'a ring that Prometheus watches', () => {
-  let hosts: Hosts<Name>;
+  let hosts: Lab<Name>;
 
   /** Runs a line that must succeed. */
   async function done(host: Name, line: string, input = ''): Promise<string> {

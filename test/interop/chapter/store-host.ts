@@ -1,10 +1,11 @@
 // Runs SeaweedFS on the third host of the manual, in place of an arbitrator, with a certificate of a private authority.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Lab } from '../../lab/lab.ts';
 import { BUCKET, credentialsText, seaweedLine, signedCurl } from '../../lab/object-stores.ts';
 import { runOrThrow } from '../../support/run-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { chapterAddresses, hostNames, type HostName, type Hosts } from './hosts.ts';
+import { chapterAddresses, hostNames, type HostName } from './hosts.ts';
 
 export const STORE_HOST = 'arbitrator-node';
 export const STORE_URL = `https://s3.example.com/${BUCKET}`;
@@ -23,7 +24,7 @@ export const shellLine = (argv: readonly string[]): string =>
   argv.map((word) => `'${word}'`).join(' ');
 
 export async function hostStore(
-  hosts: Pick<Hosts<HostName>, 'run' | 'folderOf'>,
+  hosts: Pick<Lab<HostName>, 'run' | 'folderOf'>,
   program?: string,
 ): Promise<HostedStore> {
   const folder = hosts.folderOf(STORE_HOST);

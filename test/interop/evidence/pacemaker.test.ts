@@ -1,7 +1,7 @@
 /** The same rules at sites that run Pacemaker. */
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { LabHost } from '../../lab/lab-host.ts';
+import type { Host } from '../../lab/host.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { testWith } from '../../support/requirements.ts';
 import { onPacemakerRing, TICKET } from '../pacemaker/pacemaker-ring.ts';
@@ -16,15 +16,14 @@ testWith(
   () =>
     onPacemakerRing(lease, async ({ one, two, arbitrator, say, untilRunning, runs }) => {
       const hosts = [one, two, arbitrator];
-      const geo = async (host: LabHost, line: string) => {
+      const geo = async (host: Host, line: string) => {
         const { stdout, stderr } = await host.exec(join(distDirectory, 'geo'), line.split(' '), {
           timeoutMs: 120_000,
         });
         return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
       };
-      const eventually = (host: LabHost, line: string) =>
-        expect.poll(() => geo(host, line), PATIENCE);
-      const start = (host: LabHost) => say(host, join(distDirectory, 'booth'), 'daemon');
+      const eventually = (host: Host, line: string) => expect.poll(() => geo(host, line), PATIENCE);
+      const start = (host: Host) => say(host, join(distDirectory, 'booth'), 'daemon');
       for (const host of hosts) await start(host);
       for (const site of [one, two]) {
         await say(site, 'mkdir', '/run/web');

@@ -10,7 +10,6 @@ import {
   twoPrimariesMs,
   type Name,
 } from '../postgres/database-hosts.ts';
-import { dropPackets } from '../postgres/links.ts';
 import {
   exampleFile,
   locationOf,
@@ -56,8 +55,6 @@ function drawFaults() {
     .map(({ fault }) => fault);
 }
 
-const setOf = (names: readonly Name[]) => `{ ${names.map((one) => addresses[one]).join(', ')} }`;
-
 /** Returns the function that ends the fault. */
 async function strike({ hosts }: FourHosts, kind: string, victims: readonly Name[]) {
   if (kind === 'power') {
@@ -70,15 +67,7 @@ async function strike({ hosts }: FourHosts, kind: string, victims: readonly Name
     await hosts.say(victims[0], `geo move db ${paris.includes(victims[0]) ? 'paris' : 'lyon'}`);
     return () => Promise.resolve();
   }
-  const [inside, outside] = [victims, without(kind === 'link' ? servers : members, victims)].map(
-    setOf,
-  );
-  await dropPackets(
-    hosts,
-    `ip saddr ${inside} ip daddr ${outside}`,
-    `ip saddr ${outside} ip daddr ${inside}`,
-  );
-  return () => dropPackets(hosts);
+  return hosts.network.cut(victims, without(kind === 'link' ? servers : members, victims));
 }
 
 for (const replication of ['everywhere', 'nearby'] as const)

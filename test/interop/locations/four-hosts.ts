@@ -1,5 +1,7 @@
 // The ring of docs/examples/postgresql-locations.yaml, with a round trip of 20 ms between its locations.
 import { readFileSync } from 'node:fs';
+import { roundTripOf } from '../../lab/line.ts';
+import { buildRing } from '../../lab/ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
   addresses,
@@ -8,7 +10,6 @@ import {
   PATIENCE,
   type Name,
 } from '../postgres/database-hosts.ts';
-import { delayBetween } from '../postgres/links.ts';
 
 export const hostOf = {
   'paris-1': 'cluster1-node1',
@@ -43,30 +44,12 @@ export type FourHosts = Awaited<ReturnType<typeof makeFourHosts>>;
 
 export async function makeFourHosts() {
   const hosts = await makeDatabaseHostsWithDisks(members);
-  const line = await delayBetween(hosts, members, 20);
+  await hosts.network.disturb(members, members, roundTripOf(20));
   await installDebianClusters(hosts, servers);
   const explain = async (host: Name) =>
     JSON.parse(await hosts.say(host, 'geo booth ticket explain db --json'));
-  /** Lets the hosts join that the command invites, and repeats it until it is done. Returns all that it has printed. */
-  const apply = async (text: string, options = '--force --replace-data'): Promise<string> => {
-    const first = hostOf['paris-1'];
-    await hosts.say(first, 'cat >/etc/booth/ring.yaml', text);
-    for (let run = 0; run < members.length; run += 1) {
-      const { code, stdout, stderr } = await hosts.run(
-        first,
-        `geo apply /etc/booth/ring.yaml ${options} --json`,
-      );
-      if (code === 0) return stdout;
-      if (code !== 4) throw new Error(stdout + stderr);
-      for (const { member, invitation } of JSON.parse(stdout).invitations)
-        await hosts.say(
-          members.find((one) => addresses[one] === member) ?? first,
-          'geo join',
-          invitation,
-        );
-    }
-    throw new Error('geo apply keeps inviting hosts');
-  };
+  const apply = (file: string, options = '--force --replace-data'): Promise<string> =>
+    buildRing(hosts, { members, file, options });
   /** Waits until all standbys are current, and status promises both failovers in the time of the file. */
   const untilHealthy = (primary: Name, replication: Replication) =>
     waitUntil(
@@ -91,9 +74,5 @@ export async function makeFourHosts() {
       },
       { ...PATIENCE, everyMs: 1500 },
     );
-  const dispose = async (): Promise<void> => {
-    line.kill();
-    await hosts.dispose();
-  };
-  return { hosts, apply, explain, untilHealthy, dispose };
+  return { hosts, apply, explain, untilHealthy, dispose: () => hosts.dispose() };
 }

@@ -4,6 +4,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { Host } from '../../lab/host.ts';
+import { createLab, type Lab } from '../../lab/lab.ts';
 import {
   type Member,
   type ProgramKind,
@@ -12,8 +14,8 @@ import {
   waitUntilServing,
 } from '../../lab/members.ts';
 import { powerChanges, startPacemakerSite, type PacemakerSite } from '../../lab/pacemaker-site.ts';
+import { withClusterShim, withBooth } from '../../lab/plain-host.ts';
 import { printRing } from '../../lab/ring-configuration.ts';
-import { createLab, type Lab, type LabHost } from '../../lab/ring-lab.ts';
 import { readLedger } from '../../processes/chaos/evidence.ts';
 import { runsOf, type ResourceRun } from '../../processes/chaos/tenure.ts';
 import { distDirectory } from '../../support/machine.ts';
@@ -41,18 +43,18 @@ export interface ClusterRing {
   readonly lab: Lab;
   readonly one: RingSite;
   readonly two: RingSite;
-  readonly arbitrator: LabHost;
+  readonly arbitrator: Host;
   /** Stops the daemon of the arbitrator, and starts one of that kind; null: none. */
   runArbitrator(kind: ProgramKind | null): Promise<void>;
   /** Runs a program at a host; a failure is an error. */
-  say(host: LabHost, ...words: readonly [string, ...string[]]): Promise<string>;
+  say(host: Host, ...words: readonly [string, ...string[]]): Promise<string>;
   /** The node of a site where all of the group runs. */
-  untilRunning(site: RingSite, ticket: TiedTicket): Promise<LabHost>;
+  untilRunning(site: RingSite, ticket: TiedTicket): Promise<Host>;
   untilStopped(site: RingSite, ticket: TiedTicket): Promise<unknown>;
   /** The node of a site whose daemon answers at its address. */
-  untilServing(site: RingSite): Promise<LabHost>;
+  untilServing(site: RingSite): Promise<Host>;
   /** Has Pacemaker move the booth group of a site to that node. */
-  moveDaemon(site: RingSite, to: LabHost): Promise<void>;
+  moveDaemon(site: RingSite, to: Host): Promise<void>;
   /** The site holds the ticket, and the end of its lease is moved on. */
   untilRenewed(site: RingSite, ticket: TiedTicket): Promise<void>;
   /** All runs of the resources under a ticket, by host. */
@@ -77,9 +79,12 @@ export async function onClusterRing(
   const nodes = names.map((name, index) => ({
     name,
     address: `10.77.4.${String(index + 1)}`,
-    isClusterNode: true,
+    boot: withBooth,
   }));
-  const lab = await createLab({ hosts: [...nodes, { name: 'gamma', address: '10.77.4.5' }] });
+  const lab = await createLab({
+    boot: withClusterShim,
+    hosts: [...nodes, { name: 'gamma', address: '10.77.4.5' }],
+  });
   try {
     const ring = await startRing(lab, tickets);
     try {
@@ -126,7 +131,7 @@ async function startRing(lab: Lab, tickets: readonly TiedTicket[]): Promise<Clus
 async function startSite(
   name: string,
   address: string,
-  nodes: readonly LabHost[],
+  nodes: readonly Host[],
   tickets: readonly TiedTicket[],
 ): Promise<RingSite> {
   const site = await startPacemakerSite(name, nodes);
@@ -146,10 +151,10 @@ async function startSite(
   return { ...site, address };
 }
 
-const logPathOf = (node: LabHost): string => join(stateDirectoryOf(node), 'daemon.log');
+const logPathOf = (node: Host): string => join(stateDirectoryOf(node), 'daemon.log');
 
 /** Empty if the daemon has never run on that node. */
-export const logOf = (node: LabHost): string =>
+export const logOf = (node: Host): string =>
   existsSync(logPathOf(node)) ? readFileSync(logPathOf(node), 'utf8') : '';
 
 function ringOf(tickets: readonly TiedTicket[]): string {
@@ -200,8 +205,8 @@ const tie = (ticket: TiedTicket): string =>
   `<rsc_ticket id="tie-${ticket.name}" ticket="${ticket.name}" rsc="${groupId(ticket)}" loss-policy="${ticket.lossPolicy ?? 'stop'}"/>`;
 
 /** What runs when the power is cut ends with it, and nobody writes that down but the switch. */
-async function runsAt(host: LabHost): Promise<readonly ResourceRun[]> {
-  const path = join(host.folder, 'run-resource-agents', 'ledger.log');
+async function runsAt(host: Host): Promise<readonly ResourceRun[]> {
+  const path = host.pathOf('/run/resource-agents/ledger.log');
   if (!existsSync(path)) return [];
   const ledger = readLedger(readFileSync(path, 'utf8'));
   const changes = await powerChanges(host);
@@ -227,7 +232,7 @@ function ringOn(hosts: RingHosts): ClusterRing {
     const open = (await runs(ticket)).filter(({ toMs }) => toMs === Infinity);
     return open.map((run) => run.site).filter((name) => names.includes(name));
   };
-  const hostOf = (site: RingSite, name: string): LabHost => {
+  const hostOf = (site: RingSite, name: string): Host => {
     const found = site.nodes.find((node) => node.name === name);
     if (found === undefined) throw new Error(`${site.name} has no node "${name}"`);
     return found;

@@ -2,9 +2,11 @@
 // starts, watches and asks booth there is Debian's own. One cluster, and a second site without one.
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Host } from '../../lab/host.ts';
+import { createLab, type Lab } from '../../lab/lab.ts';
 import { programPath } from '../../lab/members.ts';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
-import { createLab, type Lab, type LabHost } from '../../lab/ring-lab.ts';
+import { withClusterShim, withBooth } from '../../lab/plain-host.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -31,13 +33,12 @@ const agents = '/usr/lib/ocf/resource.d';
 
 describeWith(needs, 'in place of booth', () => {
   let lab: Lab;
-  let node: LabHost;
-  let other: LabHost;
+  let node: Host;
+  let other: Host;
 
   /** Runs a line of a shell there. */
-  const run = (host: LabHost, line: string) =>
-    host.exec('bash', ['-c', line], { timeoutMs: 300_000 });
-  const say = async (host: LabHost, line: string): Promise<string> => {
+  const run = (host: Host, line: string) => host.exec('bash', ['-c', line], { timeoutMs: 300_000 });
+  const say = async (host: Host, line: string): Promise<string> => {
     const { code, stdout, stderr } = await run(host, line);
     expect(code, `${line}: ${stdout}${stderr}`).toBe(0);
     return stdout;
@@ -80,8 +81,9 @@ describeWith(needs, 'in place of booth', () => {
 
   beforeAll(async () => {
     lab = await createLab({
+      boot: withClusterShim,
       hosts: [
-        { name: 'alpha', address: '10.77.3.1', isClusterNode: true },
+        { name: 'alpha', address: '10.77.3.1', boot: withBooth },
         { name: 'beta', address: OTHER },
       ],
     });
@@ -120,7 +122,7 @@ describeWith(needs, 'in place of booth', () => {
     await say(other, `${distDirectory}/boothd daemon`);
     await say(node, `pcs booth create ip ${SITE}`);
     await untilServing();
-    const votes = (host: LabHost) =>
+    const votes = (host: Host) =>
       run(host, `grep abstention-ended ${host.folder}/state/daemon.log`);
     await waitUntil(
       'both members to vote',

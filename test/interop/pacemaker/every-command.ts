@@ -6,7 +6,7 @@ import { changesCib } from '../../../core/cli/terminal/command.ts';
 import { geo as geoTable } from '../../../site/geo-with-kinds.ts';
 import { unsupportedCommands } from '../../../core/cli/geo/other-tools/unsupported-commands.ts';
 import { accountLines } from '../../core/cli/geo/command/account-lines.ts';
-import type { LabHost } from '../../lab/ring-lab.ts';
+import type { Host } from '../../lab/host.ts';
 import { bundleProgram } from '../../support/bundle-program.ts';
 
 export interface Said {
@@ -29,10 +29,10 @@ void (async () => {
   }
 })();`;
 
-const programOf = (host: LabHost): string => join(host.folder, 'every-command.cjs');
+const programOf = (host: Host): string => join(host.folder, 'every-command.cjs');
 
 /** Runs lines behind `geo` there, one after the other; the host was prepared. */
-export async function sayAll(host: LabHost, lines: readonly string[]): Promise<readonly Said[]> {
+export async function sayAll(host: Host, lines: readonly string[]): Promise<readonly Said[]> {
   const options = { input: JSON.stringify(lines), timeoutMs: 200_000 };
   const { stdout, stderr } = await host.exec(process.execPath, [programOf(host)], options);
   if (stderr !== '') throw new Error(stderr);
@@ -43,7 +43,7 @@ export async function sayAll(host: LabHost, lines: readonly string[]): Promise<r
 }
 
 /** Resolves with the configuration that `accountLines` are about, in a file; nothing in it is started. */
-export async function prepare(host: LabHost): Promise<string> {
+export async function prepare(host: Host): Promise<string> {
   await bundleProgram(program, import.meta.dirname, programOf(host));
   const base = readFileSync(join(import.meta.dirname, '../../core/cli/geo/pcs/base.xml'), 'utf8');
   const still = '<nvpair id="still" name="maintenance-mode" value="true"/>';

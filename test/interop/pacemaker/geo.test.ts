@@ -5,8 +5,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { attribute, childrenNamed, descendantsNamed } from '../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../core/cluster/xml/read.ts';
 import type { Instance } from '../../../core/cluster/scheduler/instances.ts';
+import { createLab, type Lab } from '../../lab/lab.ts';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
-import { createLab, type Lab } from '../../lab/ring-lab.ts';
+import { withClusterShim, withBooth } from '../../lab/plain-host.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { changesOf, changingLines, otherLines, prepare, sayAll } from './every-command.ts';
@@ -64,7 +65,7 @@ describeWith(needs, 'the nodes of a Pacemaker cluster', () => {
     const hosts = ['alpha', 'beta', 'delta'].map((name, index) => ({
       name,
       address: `10.77.1.${String(index + 1)}`,
-      isClusterNode: name !== 'delta',
+      boot: name === 'delta' ? withClusterShim : withBooth,
     }));
     lab = await createLab({ hosts });
     const nodes = [lab.host('alpha'), lab.host('beta')];

@@ -2,6 +2,8 @@
 // first, and then ends, as one that the cluster runs would at once.
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { Host } from '../../lab/host.ts';
+import type { Lab } from '../../lab/lab.ts';
 import {
   runClient,
   startMember,
@@ -10,7 +12,6 @@ import {
   waitUntilVoting,
 } from '../../lab/members.ts';
 import { printRing } from '../../lab/ring-configuration.ts';
-import type { Lab, LabHost } from '../../lab/ring-lab.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -32,7 +33,7 @@ export async function loseQuorum(
     timings,
     authfile: null,
   });
-  const start = async (host: LabHost, role: 'site' | 'arbitrator') => {
+  const start = async (host: Host, role: 'site' | 'arbitrator') => {
     const path = await host.writeConfiguration('booth.conf', configuration);
     const member = await startMember({ kind: 'geobooth', host, configuration: path, role });
     await waitUntilServing(member);
@@ -42,7 +43,7 @@ export async function loseQuorum(
   const expireMs = timings.expireSeconds * 1000;
   for (const member of members) await waitUntilVoting(member, { ticketCount: 1, expireMs });
   /** Until a line of a shell there prints it; resolves with all that it printed. */
-  const until = (host: LabHost, line: string, said: string): Promise<string> =>
+  const until = (host: Host, line: string, said: string): Promise<string> =>
     waitUntil(
       `"${said}" from ${line}`,
       async () => {
@@ -58,14 +59,14 @@ export async function loseQuorum(
   const granted = await runClient('geobooth', site, ['booth', 'grant', '-w', 'T']);
   expect(granted.code, granted.stderr).toBe(0);
   await until(site, runs, 'is running on');
-  await lab.cutPair(...nodes);
+  await lab.network.cut(...nodes);
   const told = await until(arbitrator, explain, 'site: its cluster has no quorum');
   expect(told).toContain('T is held by site');
   for (const node of nodes) await until(lab.host(node), 'crm_mon -1', 'WITHOUT quorum');
 
   await members[0].process.stop();
   await until(arbitrator, `${join(distDirectory, 'booth')} list`, 'leader: NONE');
-  await lab.healAll();
+  await lab.network.heal();
   await until(site, 'crm_mon -1', `Online: [ ${nodes.join(' ')} ]`);
   expect(await site.exec('crm_resource', ['--wait'])).toMatchObject({ code: 0 });
   // The cluster has the ticket as it was, and an end of the lease that nobody has moved on.

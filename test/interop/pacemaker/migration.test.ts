@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { LabHost } from '../../lab/ring-lab.ts';
+import type { Host } from '../../lab/host.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { onPacemakerRing, TICKET, type PacemakerRing } from './pacemaker-ring.ts';
@@ -36,7 +36,7 @@ const [, VOTES = 'the manual names no words'] =
 const takePlace = linesBelow('Installing in place of booth');
 
 /** Runs lines that start the daemon anew; resolves when the new one answers and votes. */
-async function swap(ring: PacemakerRing, host: LabHost, lines: string): Promise<void> {
+async function swap(ring: PacemakerRing, host: Host, lines: string): Promise<void> {
   // A line for the clusters says behind it what to type at an arbitrator instead.
   const typed = host === ring.arbitrator ? lines.replaceAll(/^.*# an arbitrator: /gm, '') : lines;
   await ring.say(host, 'bash', '-e', '-c', typed);
@@ -45,9 +45,11 @@ async function swap(ring: PacemakerRing, host: LabHost, lines: string): Promise<
   await waitUntil(
     `the new daemon at ${host.name} to vote`,
     async () => {
-      const log = host === ring.arbitrator ? 'run-booth/unit.log' : 'state/daemon.log';
-      if (isFirstOfOurs && !readFileSync(join(host.folder, log), 'utf8').includes(VOTES))
-        return false;
+      const log =
+        host === ring.arbitrator
+          ? host.pathOf('/run/booth/unit.log')
+          : join(host.folder, 'state/daemon.log');
+      if (isFirstOfOurs && !readFileSync(log, 'utf8').includes(VOTES)) return false;
       return (await host.exec('/usr/sbin/booth', ['list', '-s', host.address])).code === 0;
     },
     WAIT,
@@ -87,7 +89,7 @@ interface Cost {
 }
 
 /** All that the log of a cluster tells so far; lines of a change that is not complete yet are left out. */
-function costSoFar(host: LabHost): Cost {
+function costSoFar(host: Host): Cost {
   const path = join(host.folder, 'node', 'var-log-pacemaker', 'pacemaker.log');
   const parts = readFileSync(path, 'utf8').split(/Completed cib_(?=\w+ operation )/);
   const told = parts
@@ -102,7 +104,7 @@ function costSoFar(host: LabHost): Cost {
 }
 
 /** What a cluster was asked for while this went on. */
-async function costOf(host: LabHost, step: () => Promise<unknown>): Promise<Cost> {
+async function costOf(host: Host, step: () => Promise<unknown>): Promise<Cost> {
   const before = costSoFar(host);
   await step();
   const after = costSoFar(host);
@@ -133,7 +135,7 @@ describeWith(
         expect(doctor.stdout).toMatch(/^WARNING daemon-restart: /m);
         expect(doctor.stdout).not.toMatch(/^(?:ERROR|WARNING ring)/m);
         const restart = linesBelow('From booth to geobooth');
-        const toOurs = async (host: LabHost): Promise<void> => {
+        const toOurs = async (host: Host): Promise<void> => {
           await swap(ring, host, `${takePlace}${restart}`);
           await expectHeld(ring);
         };

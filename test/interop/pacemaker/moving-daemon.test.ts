@@ -2,7 +2,7 @@
 // lets it run twice.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { LabHost } from '../../lab/ring-lab.ts';
+import type { Host } from '../../lab/host.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
@@ -25,7 +25,7 @@ const ticket: TiedTicket = {
 const booth = join(distDirectory, 'booth');
 const geo = join(distDirectory, 'geo');
 
-const otherNode = ({ nodes }: RingSite, node: LabHost): LabHost =>
+const otherNode = ({ nodes }: RingSite, node: Host): Host =>
   nodes.find((one) => one !== node) ?? node;
 
 async function move(ring: ClusterRing, site: RingSite): Promise<void> {

@@ -3,9 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { Host } from '../../lab/host.ts';
+import { createLab, type Lab } from '../../lab/lab.ts';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
+import { withClusterShim, withBooth } from '../../lab/plain-host.ts';
 import { printRing } from '../../lab/ring-configuration.ts';
-import { createLab, type Lab, type LabHost } from '../../lab/ring-lab.ts';
 import { readLedger, type LedgerLine } from '../../processes/chaos/evidence.ts';
 import { printGroup } from '../../processes/chaos/site-cib.ts';
 import { runsOf, type ResourceRun } from '../../processes/chaos/tenure.ts';
@@ -17,14 +19,14 @@ const resources = ['first', 'second'];
 const WAIT = { timeoutMs: 90_000, everyMs: 200 };
 
 export interface PacemakerRing {
-  readonly one: LabHost;
-  readonly two: LabHost;
-  readonly arbitrator: LabHost;
+  readonly one: Host;
+  readonly two: Host;
+  readonly arbitrator: Host;
   /** Runs a program at a host; a failure is an error. */
-  say(host: LabHost, ...words: readonly [string, ...string[]]): Promise<string>;
+  say(host: Host, ...words: readonly [string, ...string[]]): Promise<string>;
   /** Until all of the group has started there. */
-  untilRunning(host: LabHost): Promise<unknown>;
-  runs(host: LabHost): readonly ResourceRun[];
+  untilRunning(host: Host): Promise<unknown>;
+  runs(host: Host): readonly ResourceRun[];
 }
 
 export interface PacemakerRingPlan {
@@ -46,9 +48,10 @@ export async function onPacemakerRing(
   test: (ring: PacemakerRing) => Promise<void>,
 ): Promise<void> {
   const lab = await createLab({
+    boot: withClusterShim,
     hosts: [
-      { name: 'alpha', address: '10.77.2.1', isClusterNode: true },
-      { name: 'beta', address: '10.77.2.2', isClusterNode: true },
+      { name: 'alpha', address: '10.77.2.1', boot: withBooth },
+      { name: 'beta', address: '10.77.2.2', boot: withBooth },
       { name: 'gamma', address: '10.77.2.3' },
     ],
   });
@@ -102,9 +105,9 @@ const ringOf = ({ acquireAfterSeconds, ...timings }: PacemakerRingPlan): string 
   return `${text}ticket = "${TICKET}"\n  acquire-after = ${String(acquireAfterSeconds)}\n`;
 };
 
-const ledgerOf = (host: LabHost): string => join(host.folder, 'ledger.log');
+const ledgerOf = (host: Host): string => join(host.folder, 'ledger.log');
 
-const groupOf = (host: LabHost) => ({
+const groupOf = (host: Host) => ({
   ticket: TICKET,
   resources,
   folder: host.folder,
@@ -112,7 +115,7 @@ const groupOf = (host: LabHost) => ({
   stopMs: 0,
 });
 
-function linesOf(host: LabHost): readonly LedgerLine[] {
+function linesOf(host: Host): readonly LedgerLine[] {
   try {
     return readLedger(readFileSync(ledgerOf(host), 'utf8'));
   } catch {

@@ -2,9 +2,9 @@
 // node, and dead for good; a drain by an operator; a node without power, and a whole site.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import type { Host } from '../../lab/host.ts';
 import { stateDirectoryOf } from '../../lab/members.ts';
 import { cutPower } from '../../lab/pacemaker-site.ts';
-import type { LabHost } from '../../lab/ring-lab.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { onClusterRing, SERVICE, type ClusterRing, type TiedTicket } from './cluster-ring.ts';
@@ -40,7 +40,7 @@ async function staysThrough(ring: ClusterRing, step: () => Promise<unknown>): Pr
   expect(await ring.runs(lasting)).toEqual(before);
 }
 
-const killDaemon = (ring: ClusterRing, node: LabHost): Promise<unknown> =>
+const killDaemon = (ring: ClusterRing, node: Host): Promise<unknown> =>
   ring.say(node, 'pkill', '-KILL', '-f', 'boothd.*/etc/booth/booth.conf');
 
 async function surviveInside(ring: ClusterRing): Promise<void> {

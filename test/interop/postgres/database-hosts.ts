@@ -1,8 +1,10 @@
 // The hosts of the manual with PostgreSQL at both sites, and a client that records every acknowledged commit.
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { Lab } from '../../lab/lab.ts';
+import { buildRing, installUnits } from '../../lab/ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { chapterAddresses, hostNames, makeHosts, type Hosts } from '../chapter/hosts.ts';
+import { chapterAddresses, hostNames, makeHosts } from '../chapter/hosts.ts';
 
 export const addresses = {
   ...chapterAddresses,
@@ -29,9 +31,7 @@ export interface Write {
   readonly endMs: number;
 }
 
-export interface DatabaseHosts extends Hosts<Name> {
-  /** Returns all that the line prints; throws unless it succeeds. */
-  say(host: Name, line: string, input?: string): Promise<string>;
+export interface DatabaseHosts extends Lab<Name> {
   sql(site: Name, text: string): Promise<string>;
   /** `servers`: the default is the two sites. */
   startWriter(servers?: readonly Name[]): Promise<void>;
@@ -67,22 +67,14 @@ export async function flushDisks(hosts: DatabaseHosts, names: readonly Name[]): 
   for (const host of names) await hosts.say(host, '[ ! -d /run/disks ] || sync -f /run/disks/*');
 }
 
-function withDatabaseTools(hosts: Hosts<Name>, members: readonly Name[]): DatabaseHosts {
-  for (const unit of ['booth@.service', 'geobooth-host.service']) {
-    const text = readFileSync(`core/packaging/units/${unit}`, 'utf8');
-    for (const host of members) hosts.write(host, `etc-systemd-system/${unit}`, text);
-  }
-  const say = async (host: Name, line: string, input = ''): Promise<string> => {
-    const { code, stdout, stderr } = await hosts.run(host, line, input);
-    if (code !== 0) throw new Error(`${host}: ${line}\n${stdout}${stderr}`);
-    return `${stdout}${stderr}`.trim();
-  };
+function withDatabaseTools(hosts: Lab<Name>, members: readonly Name[]): DatabaseHosts {
+  installUnits(hosts, members);
+  const { say } = hosts;
   const ledger = join(hosts.folderOf('client'), 'writes');
   const writes = (): readonly Write[] =>
     writesIn(existsSync(ledger) ? readFileSync(ledger, 'utf8') : '');
   return {
     ...hosts,
-    say,
     sql: (site, text) =>
       say(
         site,
@@ -126,16 +118,12 @@ export async function setUpRing(
   options: string,
   secondSite: string = addresses[sites[1]],
 ): Promise<void> {
-  const [first, ...others] = hostNames;
-  const members = `sites ${addresses[sites[0]]} ${secondSite} arbitrators ${addresses['arbitrator-node']}`;
-  await hosts.say(first ?? sites[0], `geo booth setup ${members} tickets db ${options}`);
-  for (const host of others) {
-    const invitation = await hosts.say(
-      sites[0],
-      `geo booth invite ${host === sites[1] ? secondSite : addresses[host]} 2>/dev/null`,
-    );
-    await hosts.say(host, 'geo booth join', invitation.split(' ').at(-1));
-  }
+  const second = { host: sites[1], address: secondSite };
+  await buildRing(hosts, {
+    sites: [sites[0], second],
+    arbitrators: ['arbitrator-node'],
+    tickets: `db ${options}`,
+  });
 }
 
 /** A ring without an arbitrator. */
@@ -144,15 +132,7 @@ export async function setUpRingOfSites(
   members: readonly Name[],
   options: string,
 ): Promise<void> {
-  const [first, ...others] = members;
-  await hosts.say(
-    first,
-    `geo booth setup sites ${members.map((site) => addresses[site]).join(' ')} tickets db ${options}`,
-  );
-  for (const site of others) {
-    const invitation = await hosts.say(first, `geo booth invite ${addresses[site]} 2>/dev/null`);
-    await hosts.say(site, 'geo booth join', invitation.split(' ').at(-1));
-  }
+  await buildRing(hosts, { sites: members, tickets: `db ${options}` });
 }
 
 /** Waits until the first line of `geo status` at that host matches, and returns all of it as one line. */

@@ -42,28 +42,13 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
 
   test('is cloned, promoted and demoted without a lost commit', { timeout: 400_000 }, async () => {
     hosts = await makeDatabaseHosts(SPARE, NEW_ARBITRATOR);
-    const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
-    const execAt =
-      (node: typeof two | typeof SPARE) =>
-      (
-        program: string,
-        args: readonly string[] = [],
-        options: { input?: string | Uint8Array } = {},
-      ) =>
-        hosts.run(node, [program, ...args].map(quoted).join(' '), String(options.input ?? ''));
     const nodes = [two, SPARE] as const;
     for (const node of nodes)
       await hosts.say(node, `ln -s ${distDirectory}/agents /usr/lib/ocf/resource.d/geobooth`);
-    await startPacemakerSite(
-      'lyon',
-      nodes.map((name) => ({
-        name,
-        address: addresses[name],
-        folder: hosts.folderOf(name),
-        exec: execAt(name),
-      })),
-      { isRunByHalf: true, key: randomBytes(256) },
-    );
+    await startPacemakerSite('lyon', nodes.map(hosts.host), {
+      isRunByHalf: true,
+      key: randomBytes(256),
+    });
     await installDebianClusters(hosts);
     // The resource must be tied to the name of the node, which need not be the host name.
     await hosts.say(two, `hostname ${two}.example.com`);

@@ -1,7 +1,6 @@
 /** What crosses the network, how a ring of 0.6.0 is secured, and what a removed site keeps. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { expect, onTestFinished, test } from 'vitest';
+import { captureFrames } from '../../lab/capture.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
@@ -61,15 +60,8 @@ describeWith(needs, 'a ring with a database', () => {
   test('sends no password, row or resource parameter in clear text', async () => {
     const hosts = await makeDatabaseHosts();
     onTestFinished(() => hosts.dispose());
-    const capture = spawn('nsenter', [
-      `--net=/proc/${hosts.router.pid}/ns/net`,
-      'perl',
-      'test/lab/capture.pl',
-    ]);
-    onTestFinished(() => void capture.kill());
     const frames: Buffer[] = [];
-    capture.stdout.on('data', (chunk) => frames.push(chunk));
-    await once(capture.stderr, 'data');
+    const flush = await captureFrames(hosts, (frame) => frames.push(frame));
     const insert = (site: Name, when: string) =>
       hosts.sql(site, `insert into commits values ('secret-row-${when}')`);
 
@@ -104,8 +96,7 @@ describeWith(needs, 'a ring with a database', () => {
       'client',
       `psql -X "host=${addresses[one]} user=app dbname=postgres sslmode=disable" -c "select 'plain-row'"`,
     );
-    capture.stdin.end();
-    await once(capture, 'close');
+    await flush();
 
     const captured = Buffer.concat(frames);
     const texts = {

@@ -1,5 +1,6 @@
 // A database of 1.5 GB under pgbench, with 1 GB of shared buffers, 20 ms between its sites, and an archive in pgBackRest.
 import type { SiteDatabase } from '../../../core/ring/view/databases.ts';
+import { roundTripOf } from '../../lab/line.ts';
 import { otherPostgres } from '../../support/machine.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
@@ -15,7 +16,6 @@ import {
   type DatabaseHosts,
   type Name,
 } from '../postgres/database-hosts.ts';
-import { delayBetween } from '../postgres/links.ts';
 
 export const DISK = '/var/lib/postgresql';
 /** The round trip. */
@@ -67,7 +67,7 @@ export async function makeLargeDatabase(
   const members = hasPoolers ? sites : hostNames.toReversed();
   const hosts = await makeDatabaseHostsWithDisks(members);
   const bin = version === 15 ? '/usr/lib/postgresql/15/bin' : otherPostgres;
-  const line = await delayBetween(hosts, sites, DISTANCE_MS);
+  await hosts.network.disturb(sites, sites, roundTripOf(DISTANCE_MS));
   return {
     hosts,
     version,
@@ -80,10 +80,7 @@ export async function makeLargeDatabase(
         `cd /; runuser -u postgres -- env PATH=${bin}:/usr/bin PGHOST=/run/postgresql bash -e`,
         script,
       ),
-    dispose: async () => {
-      line.stdin.end();
-      await hosts.dispose();
-    },
+    dispose: () => hosts.dispose(),
   };
 }
 

@@ -109,7 +109,7 @@ const expectWholeLease = async (
   ring: MixedRing,
   { ticket, site, askedAt }: Pick<GrantPlan, 'ticket' | 'site'> & { readonly askedAt: number },
 ): Promise<void> => {
-  const calls = await readTicketCalls(ring.host(site).clusterFolder);
+  const calls = await readTicketCalls(ring.host(site));
   const call = calls.find((each) => ticketOf(each) === ticket && changeOf(each) === 'grant');
   const index = call?.args.indexOf('expires') ?? -1;
   const value = (call?.args[index + 1] ?? '').replace(/^(?:--attr-value=|-v)/, '');
@@ -332,7 +332,7 @@ const renew: ScenarioStep = {
       expect(lostBy).toBeNull();
     });
     for (const site of siteNames) {
-      const calls = await readTicketCalls(ring.host(site).clusterFolder);
+      const calls = await readTicketCalls(ring.host(site));
       const during = calls.filter(
         (call) => ticketOf(call) === longLived(site) && call.beganAt >= beganAt,
       );
@@ -379,7 +379,7 @@ const failover = (from: SiteName): ScenarioStep => {
         if (await ring.isGranted(from, longLived(site))) moving.push(longLived(site));
       }
       expect(moving).toContain(longLived(from));
-      await ring.host(from).cutOff();
+      await ring.lab.network.cutOff(from);
       await Promise.all(
         moving.flatMap((ticket) => [
           waitForGranted(ring, to, ticket, { isGranted: true, timeoutMs: failoverLimitMs }),
@@ -389,7 +389,7 @@ const failover = (from: SiteName): ScenarioStep => {
       for (const ticket of moving) {
         await waitForLeader(ring, ticket, ring.address(to), { at: [to, 'arbitrator'] });
       }
-      await ring.host(from).heal();
+      await ring.lab.network.heal();
       for (const ticket of moving) {
         await waitForLeader(ring, ticket, ring.address(to), { timeoutMs: expireMs });
         expect(await ring.isGranted(from, ticket)).toBe(false);
@@ -449,7 +449,7 @@ const exclusive: ScenarioStep = {
     const sites = await Promise.all(
       siteNames.map(async (site) => ({
         site,
-        spans: grantedSpans(await readTicketCalls(ring.host(site).clusterFolder)),
+        spans: grantedSpans(await readTicketCalls(ring.host(site))),
       })),
     );
     const spans = sites.flatMap((each) => each.spans);

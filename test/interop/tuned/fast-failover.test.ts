@@ -16,7 +16,6 @@ import {
   type Name,
   type Site,
 } from '../postgres/database-hosts.ts';
-import { dropPackets } from '../postgres/links.ts';
 import {
   INCLUDED,
   PASSWORD_FILE,
@@ -189,9 +188,9 @@ describeWith(needs, 'fast failovers and moves', () => {
 
   test('a holder that only sends is replaced without a loss', STORY, async () => {
     await untilProtected(hosts, primary, 5);
-    const seen = await noticed(() => dropPackets(hosts, `ip daddr ${addresses[primary]}`));
+    const seen = await noticed(() => hosts.network.cutOneWay(hostNames, primary));
     primary = otherThan(primary);
-    await dropPackets(hosts);
+    await hosts.network.heal();
     expect(seen).toMatchObject({ lost: 0, overlapMs: 0, primary });
     await untilProtected(hosts, primary);
   });

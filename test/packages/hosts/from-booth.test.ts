@@ -5,12 +5,13 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Lab } from '../../lab/lab.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { freshHosts, install, makePackage, systemOf, type FreshHosts } from '../hosts.ts';
+import { freshHosts, install, makePackage, systemOf } from '../hosts.ts';
 
 const cluster = ['pacemaker-cli-utils', 'pacemaker-resource-agents', 'corosync', 'pcs'];
 const system = () => systemOf('trixie', 'pacemaker', ...cluster, 'nodejs', 'booth-pacemaker');
@@ -32,7 +33,7 @@ const [PAUSE = 'false', RESUME = 'false'] = manual.match(/pcs resource meta .*/g
 const STORY_MS = 1_200_000;
 
 let folder: TemporaryDirectory;
-let hosts: FreshHosts<Name>;
+let hosts: Lab<Name>;
 let file = '';
 const on = (name: Name, line: string): Promise<string> => hosts.host(name).say(line);
 const until = (name: Name, line: string): Promise<unknown> =>
@@ -95,7 +96,7 @@ beforeAll(async () => {
   const given = join(folder.path, 'given');
   mkdirSync(given);
   file = await makePackage({ work: join(folder.path, 'work'), given }, ['deb', 'all', '--quick']);
-  hosts = await freshHosts(plans, { folder: join(folder.path, 'hosts'), given });
+  hosts = await freshHosts(plans, given);
   const prepare = `pcs cluster destroy && echo hacluster:a-password | chpasswd && echo '${RING}' >/etc/booth/booth.conf`;
   await Promise.all(all.map((name) => on(name, prepare)));
   await on('judge', 'systemctl restart booth@booth');

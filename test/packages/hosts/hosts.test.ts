@@ -9,14 +9,15 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HostName } from '../../interop/chapter/hosts.ts';
 import { tellStory, type Story } from '../../interop/chapter/story.ts';
 import { ring, ringByCommands, unitFile, wayBack } from '../../interop/chapter/typed-pages.ts';
+import type { Host } from '../../lab/host.ts';
+import type { Lab } from '../../lab/lab.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { boot, type Container } from '../container.ts';
-import { freshHosts, systemOf, type FreshHosts, install, makePackage } from '../hosts.ts';
+import { freshHosts, systemOf, install, makePackage } from '../hosts.ts';
 
 const RELEASED = '0.1.0-first';
 const [one, two, arbitrator] = ['cluster1-node1', 'cluster2-node1', 'arbitrator-node'] as const;
@@ -36,7 +37,7 @@ const plans = {
   [arbitrator]: { address: '192.168.99.100', system: () => systemOf('bookworm', 'nginx') },
 };
 const names = [one, two, arbitrator];
-type Hosts = FreshHosts<HostName>;
+type Hosts = Lab<HostName>;
 
 let today = '';
 let released = '';
@@ -54,14 +55,14 @@ beforeAll(async () => {
 afterAll(() => folder.remove(), STORY_MS);
 
 /** Three hosts, and a watch on the web server at site 1. */
-function scene(name: string): { hosts: () => Hosts; story: () => Story } {
+function scene(): { hosts: () => Hosts; story: () => Story } {
   let hosts: Hosts | null = null;
   const found = (): Hosts => {
     if (hosts === null) throw new Error('the hosts did not start');
     return hosts;
   };
   beforeAll(async () => {
-    hosts = await freshHosts(plans, { folder: place(name), given: place('given') });
+    hosts = await freshHosts(plans, place('given'));
     for (const host of names) await hosts.host(host).say('systemctl disable --now nginx');
   }, STORY_MS);
   afterAll(() => hosts?.dispose(), STORY_MS);
@@ -111,7 +112,7 @@ async function keepHeld(
   expect(await hosts.host(one).say('cat /run/nginx.pid')).toBe(pid);
 }
 
-async function expectConfined(host: Container, unit = 'booth@booth'): Promise<void> {
+async function expectConfined(host: Host, unit = 'booth@booth'): Promise<void> {
   const pid = `$(systemctl show --property=MainPID --value ${unit})`;
   expect(await host.say(`ps -o user= -p ${pid}`)).toBe('geobooth\n');
   const status = await host.say(`cat /proc/${pid}/status`);
@@ -119,7 +120,7 @@ async function expectConfined(host: Container, unit = 'booth@booth'): Promise<vo
 }
 
 describe('a ring that was installed from packages', () => {
-  const { hosts, story } = scene('packages');
+  const { hosts, story } = scene();
 
   test(
     'a service follows its ticket after at most twelve commands',
@@ -292,7 +293,7 @@ describe('a ring that was installed from packages', () => {
 });
 
 describe('a ring that was installed manually', () => {
-  const { hosts, story } = scene('by-hand');
+  const { hosts, story } = scene();
 
   test(
     'is upgraded while its ticket is held',
@@ -350,27 +351,22 @@ echo '${config}' >/etc/booth/booth.conf && systemctl enable --now booth@booth`);
 });
 
 describe('a host with booth', () => {
-  let host: Container | null = null;
-  const say = (line: string): Promise<string> =>
-    host?.say(line) ?? Promise.reject(new Error('no host'));
-  const boots = async (): Promise<void> => {
-    const system = await systemOf('bookworm', 'booth');
-    host = await boot({ name: 'alpha', system, own: place('alpha'), given: place('given') });
-    await say('ip addr add 192.0.2.3/24 dev lo');
-  };
-  afterAll(() => host?.dispose(), STORY_MS);
+  let lab: Lab | undefined;
+  const say = (line: string): Promise<string> => lab.say('alpha', line);
+  afterAll(() => lab?.dispose(), STORY_MS);
 
   test(
     'the package starts the rings that booth would start, and cannot be removed while Pacemaker runs the daemon',
     async () => {
-      await boots();
+      const alpha = { address: '192.0.2.3', system: () => systemOf('bookworm', 'booth') };
+      lab = await freshHosts({ alpha }, place('given'));
       await say(`printf '%s\\n' 'site = 192.0.2.1' 'site = 192.0.2.2' 'arbitrator = 192.0.2.3' 'ticket = "T"' \\
         >/etc/booth/one.conf && systemctl enable --now booth`);
       const daemon = await say('pidof boothd');
       expect(await say(install(today))).toContain('run: geo booth restart --name one');
       expect(await say('pidof boothd')).toBe(daemon);
-      await host?.dispose();
-      await boots();
+      await lab.cutPower('alpha');
+      await lab.restorePower('alpha');
       await waitUntil('the daemon to serve', () => say('booth status -c one'), patience);
       await say('dpkg --purge booth && systemctl stop booth@one');
       await say('systemd-run --unit=pacemaker /usr/sbin/boothd daemon -S -c one');

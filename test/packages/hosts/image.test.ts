@@ -6,8 +6,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { timings } from '../../interop/mixed-ring.ts';
+import { createLab, type Lab } from '../../lab/lab.ts';
 import { runClient, startMember, waitUntilVoting } from '../../lab/members.ts';
-import { createLab, type Lab } from '../../lab/ring-lab.ts';
+import { withClusterShim } from '../../lab/plain-host.ts';
 import { addressOf, configureRing, memberPlan, standardHosts } from '../../lab/standard-ring.ts';
 import { runOrThrow } from '../../support/run-command.ts';
 import {
@@ -34,7 +35,7 @@ beforeAll(async () => {
   await runOrThrow('umoci', ['unpack', '--image', layout, path('bundle')], slow);
   await runOrThrow('tar', ['xf', path('out', file), '-C', folder.path, 'config.json']);
   ({ config } = JSON.parse(readFileSync(path('config.json'), 'utf8')));
-  lab = await createLab({ hosts: standardHosts });
+  lab = await createLab({ boot: withClusterShim, hosts: standardHosts });
   await configureRing(lab, { tickets: ['first'], timings }, 'the key of the ring\n');
 }, 1_800_000);
 afterAll(async () => {

@@ -56,7 +56,7 @@ beforeAll(async () => {
   const plans = Object.fromEntries(
     names.map((name) => [name, { address: addresses[name], system }]),
   );
-  hosts = await freshHosts(plans, { folder: folder.path, given });
+  hosts = await freshHosts(plans, given);
   for (const host of names)
     await say(host, `systemctl disable --now nginx mariadb redis-server && ${install(released)}`);
   const { paris, lyon, cloud } = addresses;

@@ -2,19 +2,20 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Lab } from '../../lab/lab.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { freshHosts, install, makePackage, systemOf, type FreshHosts } from '../hosts.ts';
+import { freshHosts, install, makePackage, systemOf } from '../hosts.ts';
 
 const STORY_MS = 1_200_000;
 const ADDRESS = '192.168.11.100';
 const UNIT = 'postgresql@15-main';
 
 let folder: TemporaryDirectory;
-let hosts: FreshHosts<'alpha'>;
+let hosts: Lab<'alpha'>;
 const say = (line: string): Promise<string> => hosts.host('alpha').say(line);
 const write = (): Promise<string> =>
   waitUntil(
@@ -35,7 +36,7 @@ beforeAll(async () => {
     '--quick',
   ]);
   const alpha = { address: ADDRESS, system: () => systemOf('bookworm', 'postgresql') };
-  hosts = await freshHosts({ alpha }, { folder: folder.path, given });
+  hosts = await freshHosts({ alpha }, given);
   await say(install(file));
   await say(
     `printf 'site = ${ADDRESS}\\nticket = db\\nexpire = 20\\ntimeout = 1\\nretries = 3\\n' >/etc/booth/booth.conf`,

@@ -5,13 +5,14 @@
 import { cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Host } from '../../lab/host.ts';
+import type { Lab } from '../../lab/lab.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { boot, type Container } from '../container.ts';
-import { makePackage, systemOf } from '../hosts.ts';
+import { makePackage, systemOf, freshHosts } from '../hosts.ts';
 
 const STORY_MS = 1_200_000;
 const DNF = 'dnf --assumeyes --releasever=42 --disablerepo=*';
@@ -27,7 +28,8 @@ const agent = (name: string, action: string, ...values: readonly string[]): stri
 const site = (action: string): string => agent('pacemaker/booth-site', action, 'config=other');
 
 let folder: TemporaryDirectory;
-let host: Container;
+let lab: Lab;
+let host: Host;
 let rpm = '';
 const programOf = (lock: string): Promise<string> =>
   waitUntil(`the daemon of ${lock}`, () =>
@@ -40,8 +42,9 @@ beforeAll(async () => {
   mkdirSync(given);
   cpSync(join(import.meta.dirname, '../booth-stand-in.spec'), join(given, 'booth.spec'));
   rpm = await makePackage({ work: join(folder.path, 'work'), given }, ['rpm', 'all', '--quick']);
-  const system = await systemOf('trixie', 'dnf', 'rpm', 'nodejs', 'booth-pacemaker');
-  host = await boot({ name: 'alpha', system, own: join(folder.path, 'alpha'), given });
+  const system = () => systemOf('trixie', 'dnf', 'rpm', 'nodejs', 'booth-pacemaker');
+  lab = await freshHosts({ alpha: { address: '10.77.0.1', system } }, given);
+  host = lab.host('alpha');
   await host.say(`set -e
 mkdir /opt/booth && dpkg -L booth booth-pacemaker | grep ^/ | tar -c --no-recursion -T - | tar -x -C /opt/booth
 dpkg --purge booth booth-pacemaker && rpmbuild -bb /srv/booth.spec && ${DNF} install ${STAND_INS}/*.rpm
@@ -51,7 +54,7 @@ echo '${ring(9930).replaceAll('192.0.2.3', '192.0.2.4').replace('192.0.2.1', '19
 boothd daemon -c other`);
 }, STORY_MS);
 afterAll(async () => {
-  await host.dispose();
+  await lab.dispose();
   await folder.remove();
 }, STORY_MS);
 

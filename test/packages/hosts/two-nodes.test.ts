@@ -6,12 +6,13 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Lab } from '../../lab/lab.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { freshHosts, install, makePackage, systemOf, type FreshHosts } from '../hosts.ts';
+import { freshHosts, install, makePackage, systemOf } from '../hosts.ts';
 
 const cluster = ['pacemaker-cli-utils', 'pacemaker-resource-agents', 'corosync', 'pcs'];
 const system = () => systemOf('trixie', 'pacemaker', ...cluster, 'nodejs', 'booth-pacemaker');
@@ -52,7 +53,7 @@ beforeAll(async () => {
 afterAll(() => folder.remove(), STORY_MS);
 
 describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
-  let hosts: FreshHosts<Name>;
+  let hosts: Lab<Name>;
   const on = (name: Name, line: string): Promise<string> => hosts.host(name).say(line);
   const until = (name: Name, line: string): Promise<unknown> =>
     waitUntil(`${line} on ${name}`, () => on(name, line).then(() => true), patience);
@@ -81,7 +82,7 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
 
   beforeAll(async () => {
     const given = join(folder.path, 'given');
-    hosts = await freshHosts(plans, { folder: join(folder.path, tool), given });
+    hosts = await freshHosts(plans, given);
     const prepare = `pcs cluster destroy && echo hacluster:${PASSWORD} | chpasswd && ${install(first)}`;
     await Promise.all(all.map((name) => on(name, prepare)));
     const setUp = async (name: string, node: Name, other: Name): Promise<void> => {

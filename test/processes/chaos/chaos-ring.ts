@@ -1,10 +1,11 @@
-// A ring of our daemons on hosts of a hub lab, and everything that can be done to it. What is done and what is seen
+// A ring of our daemons on the hosts of a lab, and everything that can be done to it. What is done and what is seen
 // of it is kept as evidence.
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createHubLab, type HubLab } from '../../lab/hub-lab.ts';
-import type { LabHost } from '../../lab/lab-host.ts';
+import type { Host } from '../../lab/host.ts';
+import { createLab, type Lab } from '../../lab/lab.ts';
 import { runClient, stateDirectoryOf } from '../../lab/members.ts';
+import { withClusterShim } from '../../lab/plain-host.ts';
 import { distDirectory, findFaketime } from '../../support/machine.ts';
 import {
   type Daemon,
@@ -57,7 +58,7 @@ export interface RingPlan {
 export interface ChaosMember {
   readonly name: string;
   readonly role: 'site' | 'arbitrator';
-  readonly host: LabHost;
+  readonly host: Host;
   readonly life: readonly LifeEvent[];
   /** Output of all its daemons so far. */
   log(): string;
@@ -88,7 +89,7 @@ export interface AskOptions {
 
 export interface ChaosRing {
   readonly plan: RingPlan;
-  readonly lab: HubLab;
+  readonly lab: Lab;
   readonly members: readonly ChaosMember[];
   readonly sites: readonly ChaosMember[];
   member(name: string): ChaosMember;
@@ -104,9 +105,11 @@ export interface ChaosRing {
 /** Makes the hosts and starts all daemons; resolves when each serves. */
 export const startChaosRing = async (plan: RingPlan): Promise<ChaosRing> => {
   const names = namesOf(plan);
-  const lab = await createHubLab({
+  const lab = await createLab({
+    boot: withClusterShim,
     seed: plan.seed,
-    hosts: names.map((name, index) => ({ name, address: `10.79.0.${String(index + 1)}` })),
+    // Only packets between networks can be lost or delayed.
+    hosts: names.map((name, index) => ({ name, address: `10.79.${String(index + 1)}.1` })),
   });
   let watch: StoredTicketWatch | null = null;
   const dispose = async (): Promise<void> => {
@@ -136,7 +139,7 @@ export const startChaosRing = async (plan: RingPlan): Promise<ChaosRing> => {
 
 interface Parts {
   readonly plan: RingPlan;
-  readonly lab: HubLab;
+  readonly lab: Lab;
   readonly members: readonly ChaosMember[];
   readonly watch: StoredTicketWatch;
   readonly dispose: () => Promise<void>;
@@ -245,17 +248,13 @@ const ticketLines = (plan: RingPlan): readonly string[] => [
   ...(plan.handler === undefined ? [] : ['  before-acquire-handler = /etc/booth/handler']),
 ];
 
-const configurationOf = (host: LabHost): string => join(host.folder, 'ring.conf');
-const ledgerOf = (host: LabHost): string => join(host.folder, 'ledger');
-const clockFileOf = (host: LabHost): string => join(host.folder, 'clock');
-const ocfRootOf = (host: LabHost): string => join(host.folder, 'ocf');
+const configurationOf = (host: Host): string => join(host.folder, 'ring.conf');
+const ledgerOf = (host: Host): string => join(host.folder, 'ledger');
+const clockFileOf = (host: Host): string => join(host.folder, 'clock');
+const ocfRootOf = (host: Host): string => join(host.folder, 'ocf');
 
 /** Writes all files of a member. */
-const prepareHost = async (
-  host: LabHost,
-  plan: RingPlan,
-  hosts: readonly LabHost[],
-): Promise<void> => {
+const prepareHost = async (host: Host, plan: RingPlan, hosts: readonly Host[]): Promise<void> => {
   const key = writeKey(join(host.folder, 'ring.key'), KEY);
   const text = printConfiguration({
     authfile: plan.hasKey ? key : null,
@@ -278,7 +277,7 @@ const prepareHost = async (
   installLedgerSite(site, stateDirectoryOf(host));
 };
 
-const environmentOf = (host: LabHost, plan: RingPlan): Readonly<Record<string, string>> => ({
+const environmentOf = (host: Host, plan: RingPlan): Readonly<Record<string, string>> => ({
   OCF_ROOT: ocfRootOf(host),
   ...(plan.hasSteppedClocks
     ? {
@@ -292,7 +291,7 @@ const environmentOf = (host: LabHost, plan: RingPlan): Readonly<Record<string, s
     : {}),
 });
 
-const startOn = (host: LabHost, plan: RingPlan, dist: string): Promise<Daemon> => {
+const startOn = (host: Host, plan: RingPlan, dist: string): Promise<Daemon> => {
   const { name, address } = host;
   const lockPath = join(host.folder, 'lock');
   const place = {
@@ -312,9 +311,9 @@ const startOn = (host: LabHost, plan: RingPlan, dist: string): Promise<Daemon> =
 };
 
 const makeMember = async (
-  host: LabHost,
+  host: Host,
   plan: RingPlan,
-  hosts: readonly LabHost[],
+  hosts: readonly Host[],
 ): Promise<ChaosMember> => {
   await prepareHost(host, plan, hosts);
   const life: LifeEvent[] = [];

@@ -34,16 +34,14 @@ describeWith(needs, 'a ring of real daemons', () => {
     () =>
       play(async ({ ring, holder, other, arbitrator }) => {
         const sides = [other, holder, other, holder];
-        const cutPair = (one: ChaosMember, two: ChaosMember, isCut: boolean): void => {
-          ring.lab.setLink(one.name, two.name, { isCut });
-          ring.lab.setLink(two.name, one.name, { isCut });
-        };
-        cutPair(holder, other, true);
+        const { network } = ring.lab;
+        await network.cut(holder.name, other.name);
+        let reconnect = () => Promise.resolve();
         for (const near of sides) {
           const far = near === holder ? other : holder;
           await arbitrator.killDaemon();
-          cutPair(far, arbitrator, true);
-          cutPair(near, arbitrator, false);
+          await reconnect();
+          reconnect = await network.cut(far.name, arbitrator.name);
           await arbitrator.start();
           // It has promised the far side not to vote for this one, and must still know.
           await waitForLeader(ring, near.name, [near, arbitrator]);
@@ -59,7 +57,7 @@ describeWith(needs, 'a ring of real daemons', () => {
           },
           PATIENT,
         );
-        ring.lab.healAll();
+        await ring.lab.network.heal();
         await waitForLeader(ring, 'site1', ring.members);
       }),
     LIMIT_MS,
@@ -69,7 +67,7 @@ describeWith(needs, 'a ring of real daemons', () => {
     'holder restarted while isolated with the ticket still in its CIB',
     () =>
       play(async ({ ring, holder, other, arbitrator }) => {
-        await holder.host.cutOff();
+        await ring.lab.network.cutOff(holder.name);
         await holder.killDaemon();
         await waitForLeader(ring, other.name, [other, arbitrator]);
         // The guard has done its work, and could not touch the document.
@@ -79,7 +77,7 @@ describeWith(needs, 'a ring of real daemons', () => {
         await holder.start();
         expect(await firstStoredAfter(ring, againAtMs)).toMatchObject({ isGranted: false });
         await waitUntil('it to serve', () => ring.leaderAt(holder), PATIENT);
-        await holder.host.heal();
+        await ring.lab.network.heal();
         await waitForLeader(ring, other.name, ring.members);
         expect(startsIn(await evidenceOf(ring, 'site1'), againAtMs)).toBe(0);
       }),
@@ -94,14 +92,13 @@ describeWith(needs, 'a ring of real daemons', () => {
     'reconnect after isolation (%s)',
     (_how, isSilent, isDeaf) =>
       play(async ({ ring, holder, other, arbitrator }) => {
-        for (const { name } of [other, arbitrator]) {
-          ring.lab.setLink(holder.name, name, { isCut: isSilent });
-          ring.lab.setLink(name, holder.name, { isCut: isDeaf });
-        }
+        const others = [other.name, arbitrator.name];
+        if (isSilent) await ring.lab.network.cutOneWay(holder.name, others);
+        if (isDeaf) await ring.lab.network.cutOneWay(others, holder.name);
         await waitForLeader(ring, other.name, [other, arbitrator]);
         // It had given the ticket up before, by itself.
         expect((await evidenceOf(ring, 'site1')).stored.at(-1)?.isGranted).toBe(false);
-        ring.lab.healAll();
+        await ring.lab.network.heal();
         const healedAtMs = Date.now();
         await waitForLeader(ring, other.name, ring.members);
         expect(startsIn(await evidenceOf(ring, 'site1'), healedAtMs)).toBe(0);
@@ -123,7 +120,7 @@ describeWith(needs, 'a ring of real daemons', () => {
           expect((await ring.ask('revoke', holder.name)).outcome).toBe('done');
           await untilUnheld(other);
           await untilStopped(ring, holder);
-          await other.host.cutOff();
+          await ring.lab.network.cutOff(other.name);
           expect((await ring.ask('grant', holder.name)).outcome).toBe('done');
           await untilRunning(ring, holder);
           // The release ends the arbitrator's promise, so nothing is left that could expire.
@@ -131,7 +128,7 @@ describeWith(needs, 'a ring of real daemons', () => {
           await untilStopped(ring, holder);
           await untilUnheld(arbitrator);
           await holder.killDaemon();
-          await other.host.heal();
+          await ring.lab.network.heal();
           await waitForLeader(ring, other.name, [other, arbitrator]);
           await untilRunning(ring, other);
         },
@@ -145,35 +142,33 @@ describeWith(needs, 'a ring of real daemons', () => {
     () =>
       play(async ({ ring, holder, other, arbitrator }) => {
         const others = [other, arbitrator];
-        const delayAcks = (leastMs: number, mostMs: number): void => {
-          for (const { name } of others) {
-            ring.lab.setLink(name, holder.name, { delayMs: [leastMs, mostMs] });
-          }
-        };
+        const { network } = ring.lab;
+        const names = others.map(({ name }) => name);
         // Before anything is sent again, but late: a lease counted from them would outlive the promises it rests on.
-        delayAcks(0.8 * slow.timeoutMs, 0.9 * slow.timeoutMs);
+        const endDelay = await network.disturb(names, holder.name, {
+          delayMs: [0.8 * slow.timeoutMs, 0.9 * slow.timeoutMs],
+        });
         const before = (await evidenceOf(ring, holder.name)).stored.length;
         await waitUntil(
           'two renewals on late acks',
           async () => (await evidenceOf(ring, holder.name)).stored.length >= before + 2,
           PATIENT,
         );
-        for (const { name } of others) ring.lab.setLink(holder.name, name, { isCut: true });
+        await network.cutOneWay(holder.name, names);
         await waitForLeader(ring, other.name, others);
-        ring.lab.healAll();
+        await endDelay();
+        await network.heal();
         await waitForLeader(ring, other.name, ring.members);
         // Most for a lease that has ended, or for the round before.
-        for (const { name } of [holder, arbitrator]) {
-          ring.lab.setLink(name, other.name, {
-            delayMs: [0.3 * slow.expireMs, 1.6 * slow.expireMs],
-          });
-        }
+        const endLongDelay = await network.disturb([holder.name, arbitrator.name], other.name, {
+          delayMs: [0.3 * slow.expireMs, 1.6 * slow.expireMs],
+        });
         await waitUntil(
           'the ticket to be lost',
           async () => (await evidenceOf(ring, other.name)).stored.at(-1)?.isGranted === false,
           PATIENT,
         );
-        ring.lab.healAll();
+        await endLongDelay();
         await waitUntil(
           'a holder, in the eyes of all',
           async () => {

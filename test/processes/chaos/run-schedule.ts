@@ -63,36 +63,18 @@ const doAll = async (
   { planned, untilMs }: Schedule,
   outages: Outage[],
 ): Promise<void> => {
-  const cuts = makeCuts(ring);
   const end = new AbortController();
   const timer = setTimeout(() => end.abort(), untilMs);
   await Promise.all(
     planned.map(async ({ atMs, fault }) => {
       await sleep(atMs);
       const fromMs = Date.now();
-      await doFault(ring, cuts, fault, end.signal);
+      await doFault(ring, fault, end.signal);
       const toMs = Date.now();
       outages.push(...silencedBy(ring, fault).map(([from, to]) => ({ from, to, fromMs, toMs })));
     }),
   );
   clearTimeout(timer);
-};
-
-/** How many faults that are under way hold a direction of a link cut, or a member down. */
-interface Cuts {
-  cut(from: string, to: string, isCut: boolean): void;
-}
-
-const makeCuts = (ring: ChaosRing): Cuts => {
-  const counts = new Map<string, number>();
-  return {
-    cut: (from, to, isCut) => {
-      const key = `${from} ${to}`;
-      const count = (counts.get(key) ?? 0) + (isCut ? 1 : -1);
-      counts.set(key, count);
-      ring.lab.setLink(from, to, { isCut: count > 0 });
-    },
-  };
 };
 
 type Direction = readonly [from: string, to: string];
@@ -132,12 +114,7 @@ const silencedBy = ({ members, plan }: ChaosRing, fault: Fault): readonly Direct
   }
 };
 
-const doFault = async (
-  ring: ChaosRing,
-  cuts: Cuts,
-  fault: Fault,
-  end: AbortSignal,
-): Promise<void> => {
+const doFault = async (ring: ChaosRing, fault: Fault, end: AbortSignal): Promise<void> => {
   const lasting = (): Promise<unknown> =>
     sleep(fault.forMs, undefined, { signal: end }).catch(() => undefined);
   switch (fault.kind) {
@@ -151,21 +128,19 @@ const doFault = async (
       await lasting();
       return ring.member(fault.member).resume();
     case 'cut': {
-      const directions = silencedBy(ring, fault);
-      for (const [from, to] of directions) cuts.cut(from, to, true);
+      const { network } = ring.lab;
+      const repair = await (fault.isBothWays
+        ? network.cut(fault.from, fault.to)
+        : network.cutOneWay(fault.from, fault.to));
       await lasting();
-      for (const [from, to] of directions) cuts.cut(from, to, false);
-      return;
+      return repair();
     }
-    case 'weather':
-      ring.lab.setAllLinks(fault.conditions);
+    case 'weather': {
+      const all = ring.members.map(({ name }) => name);
+      const repair = await ring.lab.network.disturb(all, all, fault.conditions);
       await lasting();
-      return ring.lab.setAllLinks({
-        lossShare: 0,
-        duplicateShare: 0,
-        delayMs: [0, 0],
-        holdShare: 0,
-      });
+      return repair();
+    }
     case 'clock':
       await ring.member(fault.member).setClockOffset(fault.offsetSecs);
       await lasting();
@@ -177,7 +152,7 @@ const doFault = async (
 };
 
 const healAll = async (ring: ChaosRing): Promise<void> => {
-  ring.lab.healAll();
+  await ring.lab.network.heal();
   for (const member of ring.members) {
     member.resume();
     await member.setClockOffset(0);

@@ -1,7 +1,7 @@
 // What is done to a ring, when and for how long: drawn from a seed, so that the seed alone says what a run does. How
 // the processes of a run interleave is up to the machine; the schedule and the draws of each link are not.
 import { seededRandom, type Random } from '../../../core/base/random.ts';
-import type { LinkConditions } from '../../lab/frame-hub.ts';
+import type { LinkConditions } from '../../lab/line.ts';
 import type { RingPlan, StopPlan } from './chaos-ring.ts';
 
 /** One thing that is done; what lasts ends after `forMs`, what is restarted comes back then. */
@@ -17,7 +17,7 @@ export type Fault =
     }
   | {
       readonly kind: 'weather';
-      readonly conditions: Partial<LinkConditions>;
+      readonly conditions: LinkConditions;
       readonly forMs: number;
     }
   | {

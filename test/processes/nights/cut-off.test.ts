@@ -2,8 +2,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Explanation } from '../../../core/ring/view/explanation.ts';
-import { createLab, type Lab } from '../../lab/ring-lab.ts';
+import { createLab, type Lab } from '../../lab/lab.ts';
 import { runClient, startMember, stateDirectoryOf, type Member } from '../../lab/members.ts';
+import { withClusterShim } from '../../lab/plain-host.ts';
 import { findFaketime } from '../../support/machine.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -93,7 +94,7 @@ describeWith(needs, 'nights of a member by itself', () => {
   };
 
   beforeAll(async () => {
-    lab = await createLab({ hosts });
+    lab = await createLab({ boot: withClusterShim, hosts });
     for (const host of lab.hosts) {
       await host.writeConfiguration('booth.conf', configuration);
       const key = host.name === 'site2' ? 'a key of another ring' : KEY;
@@ -156,8 +157,8 @@ describeWith(needs, 'nights of a member by itself', () => {
     expect(first.code, first.stdout + first.stderr).toBe(0);
     await trust('site2');
     await trust('arbitrator');
-    await lab.cutPair('site1', 'site2');
-    await lab.cutPair('site1', 'arbitrator');
+    await lab.network.cut('site1', 'site2');
+    await lab.network.cut('site1', 'arbitrator');
     const synced = geo('site1', 'booth', 'sync', '-c', '/etc/booth/booth.conf', ...known);
     await explained('site2', 'that it has the ticket', ({ holder }) => holder === site2);
     const alone = await explained(
@@ -180,7 +181,7 @@ describeWith(needs, 'nights of a member by itself', () => {
     expect(stderr.match(/no connection within 5 s/g)).toHaveLength(2);
     const granted = grantAt('site1');
     await members.get('site1')?.process.waitForOutput(/"grant-requested"(?:[^]*"grant-requested")/);
-    await lab.healAll();
+    await lab.network.heal();
     expect(await granted).not.toMatchObject({ code: 0 });
     for (const { name } of hosts)
       await waitUntil(

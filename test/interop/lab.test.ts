@@ -1,13 +1,14 @@
 // The lab itself: what every other test in namespaces relies on.
 import { afterEach, expect, it } from 'vitest';
 import { existsSync } from 'node:fs';
-import { createLab, type Lab } from '../lab/ring-lab.ts';
 import {
   findHandovers,
   grantedSpans,
   readTicketAttributes,
   readTicketCalls,
 } from '../lab/cluster-shim.ts';
+import { createLab, type Lab } from '../lab/lab.ts';
+import { withClusterShim } from '../lab/plain-host.ts';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -22,15 +23,42 @@ const listener =
 const sender = (address: string, text: string): string =>
   `const s = require('dgram').createSocket('udp4'); s.send('${text}', 9929, '${address}', () => s.close())`;
 
-describeWith(['linux', 'root', 'namespaces', 'nft'], 'the lab', () => {
+const source = (bytes: number): string =>
+  `require('net').createServer((s) => s.end(Buffer.alloc(${bytes}))).listen(9929, () => console.log('bound'))`;
+const fetcher = `const began = performance.now();
+require('net').connect(9929, '10.77.1.1').setTimeout(3000, process.exit).resume().on('end', () => console.log(performance.now() - began))`;
+
+describeWith(['linux', 'root', 'namespaces', 'nft', 'tap'], 'the lab', () => {
   let lab: Lab | undefined;
   afterEach(async () => {
     await lab?.dispose();
     lab = undefined;
   });
 
+  it('delays, loses and limits the packets between two networks, also after a power cut', async () => {
+    lab = await createLab({ hosts: [plans[0], { name: 'site2', address: '10.77.1.1' }] });
+    const { network, host } = lab;
+    /** The time that site1 needs to fetch so many bytes from site2, or null if it cannot connect. */
+    const fetchMs = async (bytes: number) => {
+      const server = await host('site2').spawn('node', ['-e', source(bytes)]);
+      await server.waitForOutput(/bound/);
+      const { stdout } = await host('site1').exec('node', ['-e', fetcher]);
+      await server.kill();
+      return stdout === '' ? null : Number(stdout);
+    };
+    await network.disturb('site1', 'site2', { delayMs: [300, 300] });
+    expect(await fetchMs(1)).toBeGreaterThanOrEqual(600);
+    const repair = await network.disturb('site1', 'site2', { lossShare: 1 });
+    expect(await fetchMs(1)).toBeNull();
+    await repair();
+    await network.limitRate('site1', 'site2', 8e6);
+    await lab.cutPower('site1');
+    await lab.restorePower('site1');
+    expect(await fetchMs(1e6)).toBeGreaterThanOrEqual(950);
+  });
+
   it('cuts a host off, one direction or a pair, and heals', async () => {
-    lab = await createLab({ hosts: plans });
+    lab = await createLab({ boot: withClusterShim, hosts: plans });
     const current = lab;
     const { host } = current;
     const ears = {
@@ -58,20 +86,20 @@ describeWith(['linux', 'root', 'namespaces', 'nft'], 'the lab', () => {
 
     await waitUntil('the first datagram', () => isHeard('site2'));
     expect(await bothWays()).toEqual([true, true]);
-    await current.cutOneWay('site1', 'site2');
+    await current.network.cutOneWay('site1', 'site2');
     expect(await bothWays()).toEqual([true, false]);
-    await current.cutPair('site1', 'site2');
+    await current.network.cut('site1', 'site2');
     expect(await bothWays()).toEqual([false, false]);
-    await current.healAll();
+    await current.network.heal();
     expect(await bothWays()).toEqual([true, true]);
-    await host('site1').cutOff();
+    const repair = await current.network.cutOff('site1');
     expect(await bothWays()).toEqual([false, false]);
-    await host('site1').heal();
+    await repair();
     expect(await bothWays()).toEqual([true, true]);
   });
 
   it('leaves no process and no folder behind', async () => {
-    lab = await createLab({ hosts: plans });
+    lab = await createLab({ boot: withClusterShim, hosts: plans });
     const sleeper = await lab.host('site1').spawn('sleep', ['600']);
     const { folder } = lab.host('site1');
     expect(existsSync(`/proc/${String(sleeper.pid)}`)).toBe(true);
@@ -82,7 +110,7 @@ describeWith(['linux', 'root', 'namespaces', 'nft'], 'the lab', () => {
   });
 
   it('keeps tickets as crm_ticket does and says who called when', async () => {
-    lab = await createLab({ hosts: plans });
+    lab = await createLab({ boot: withClusterShim, hosts: plans });
     const site = lab.host('site1');
     const crmTicket = async (...args: string[]): Promise<number | null> =>
       (await site.exec('crm_ticket', args)).code;
@@ -91,7 +119,7 @@ describeWith(['linux', 'root', 'namespaces', 'nft'], 'the lab', () => {
     expect(await crmTicket('-t', 'db/1', '-q')).toBe(105);
     expect(await crmTicket('-t', 'db/1', '-g', '--force', '-S', 'owner', '-v-1')).toBe(0);
     expect(await crmTicket('-t', 'db/1', '-S', 'term', '--attr-value=7')).toBe(0);
-    const attributes = await readTicketAttributes(site.clusterFolder, 'db/1');
+    const attributes = await readTicketAttributes(site, 'db/1');
     expect(attributes?.get('granted')).toBe('true');
     expect(attributes?.get('owner')).toBe('-1');
     const query = await site.exec('crm_ticket', ['-t', 'db/1', '-q']);
@@ -101,7 +129,7 @@ describeWith(['linux', 'root', 'namespaces', 'nft'], 'the lab', () => {
     expect(await crmTicket('-t', 'db/1', '-G', 'term')).toBe(105);
     expect(await crmTicket('-t', 'db/1', '-r', '--force')).toBe(0);
 
-    const spans = grantedSpans(await readTicketCalls(site.clusterFolder));
+    const spans = grantedSpans(await readTicketCalls(site));
     expect(spans).toHaveLength(1);
     const [span] = spans;
     expect(span?.endedAt).toBeGreaterThan(span?.beganAt ?? Infinity);

@@ -1,9 +1,9 @@
 #!/bin/bash
-# First process of a host of the chapter, run in new mount, network, pid, uts and ipc namespaces.
-# Arguments: the host's name, the folder that holds what outlives its power being cut, the folder of the programs.
+# The first process of a plain host, run in new mount, network, pid, uts and ipc namespaces. Arguments: the host's name, the
+# folder that survives a power cut, the Node that runs the tests, and the folder of geobooth's programs or an empty string.
 # Prints "ready" and then lives until its standard input closes; the kernel then kills everything in it.
 set -eu
-name=$1 folder=$2 programs=$3
+name=$1 folder=$2 node=$3 programs=$4
 
 hostname "$name"
 mount -t tmpfs -o mode=0755 tmpfs /run
@@ -14,7 +14,7 @@ for directory in /etc /var /usr; do
   mkdir -p "$private/files" "$private/work"
   mount -t overlay overlay -o "lowerdir=$directory,upperdir=$private/files,workdir=$private/work" "$directory"
 done
-# What outlives a power cut. It is on the images of test/lab/host-disks.ts if the host has them.
+# What outlives a power cut. It is on the images of host-disks.ts if the host has them.
 keep() {
   mkdir -p "$1" "$2"
   mount --bind "$1" "$2"
@@ -48,9 +48,15 @@ cp "$folder/apache2.conf" /etc/apache2/apache2.conf
 cat "$folder/hosts" >>/etc/hosts
 # The example of Debian's package would make this host one of a cluster.
 rm -f /etc/corosync/corosync.conf
-for program in geo boothd booth geostore booth-keygen; do
-  ln -sf "$programs/$program" "/usr/local/sbin/$program"
-done
+# Units and agents have a fixed PATH, on which they must find the Node under test.
+[ "$node" -ef /usr/local/bin/node ] || ln -sf "$node" /usr/local/bin/node
+if [ -n "$programs" ]; then
+  ln -sf "$programs"/{geo,boothd,booth,geostore,booth-keygen} /usr/local/sbin
+else
+  mkdir /run/booth
+  # Debian's booth 1.0-283 never finishes reading the kernel's list of IPv6 addresses on Linux 6.9 or newer.
+  for file in /proc/sys/net/ipv6/conf/{all,default,lo}/disable_ipv6; do [ ! -e "$file" ] || echo 1 >"$file"; done
+fi
 ip link set lo up
 # What a test adds to each boot of this host.
 [ ! -e "$folder/boot.bash" ] || . "$folder/boot.bash"
