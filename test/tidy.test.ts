@@ -277,9 +277,9 @@ describe('tests', () => {
     expect(run).toEqual(Object.keys(tiers.ci));
   });
 
-  test('the test guide describes every part of test:release', () => {
-    const guide = read('test/README.md');
-    expect(parts.filter(({ name }) => !guide.includes(`| \`${name}\` |`))).toEqual([]);
+  test('the gate runs every suite', () => {
+    const names = parts.map(({ name }) => name);
+    expect(names).toEqual(expect.arrayContaining(Object.keys({ ...tiers.ci, ...tiers.release })));
   });
 
   test('no test is retried, and none is skipped without a reported reason', () => {
