@@ -15,7 +15,6 @@ const LIMIT_MS = 90 * 60_000;
 const SHOWN_LINES = 150;
 const names = parts.map(({ name }) => name);
 const usage = `Usage: npm run test:release [PART...]
-       npm run test:release -- --list    prints the parts as JSON
 
 Parts: ${names.join(' ')}
 Without a PART, it runs the parts that have no result for this commit yet. test/README.md describes them.`;
@@ -63,8 +62,8 @@ async function main(named) {
 
 const args = process.argv.slice(2);
 const unknown = args.find((arg) => !names.includes(arg));
-if (args.some((arg) => ['--help', '-h', '--list'].includes(arg))) {
-  console.log(args.includes('--list') ? JSON.stringify(names) : usage);
+if (args.some((arg) => ['--help', '-h'].includes(arg))) {
+  console.log(usage);
 } else if (unknown !== undefined) {
   console.error(`test:release: unknown part "${unknown}"\n\n${usage}`);
   process.exitCode = 2;

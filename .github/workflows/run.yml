@@ -14,7 +14,7 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-24.04
-    timeout-minutes: 50
+    timeout-minutes: 300
     container:
       image: node:20.20.2-bookworm
       # The tests create namespaces and mounts, and need an init process that reaps orphaned daemons.
@@ -36,3 +36,13 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: ${{ inputs.command }}
+      - name: Keep the logs and the failing seeds
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: failures
+          path: |
+            dist-release
+            dist-search
+            test/simulation/seeds.txt
+            test/simulation/kept-plans
