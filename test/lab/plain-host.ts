@@ -11,6 +11,12 @@ import { holdNamespaces } from './namespace-holder.ts';
 
 const apache = apacheConfig({ folder: '/run', port: 80, documents: '/usr/share' });
 
+/** Saves a third of the processor time of `geo status`. The benchmark must measure what users get, so only tests have it. */
+const compileCache =
+  process.env['VITEST'] === undefined
+    ? {}
+    : { NODE_COMPILE_CACHE: resolve('node_modules/.cache/lab-hosts') };
+
 /** `programs`: the folder of the geobooth that is installed, or none. */
 const plainHost =
   (programs: string, env = {}): Boot =>
@@ -23,7 +29,8 @@ const plainHost =
       [resolve('test/lab/host.bash'), name, folder, process.execPath, programs],
     );
     const { pid, dispose } = holder;
-    const running = { pid, enter: enterNamespaces(pid, NAMESPACES, env), cutPower: dispose };
+    const enter = enterNamespaces(pid, NAMESPACES, { ...compileCache, ...env });
+    const running = { pid, enter, cutPower: dispose };
     await connect(pid).catch((error: unknown) => dispose().then(() => Promise.reject(error)));
     startUnits(running, folder);
     return running;
