@@ -1,6 +1,7 @@
 // Builds a ring on the hosts of a lab as an operator does: one host creates it, and the others join by invitation.
 import { readFileSync } from 'node:fs';
 import type { Lab } from './lab.ts';
+import { untilSaid } from './until.ts';
 
 export const RING_FILE = '/etc/booth/ring.yaml';
 
@@ -39,6 +40,33 @@ export const buildRing = <Name extends string>(
 /** In the spelling that earlier releases know too. */
 const JOIN = 'geo booth join';
 
+export const invitationIn = (text: string): string => /geobooth1\.\S+/.exec(text)?.[0] ?? '';
+
+/** Invites the host, and lets it join. `invited` has the arguments of `geo booth invite`. */
+export async function admit<Name extends string>(
+  lab: Lab<Name>,
+  inviter: Name,
+  host: Name,
+  invited = lab.host(host).address,
+): Promise<void> {
+  await lab.say(host, JOIN, invitationIn(await lab.say(inviter, `geo booth invite ${invited}`)));
+}
+
+/** Runs a line that prints an invitation and waits for the new member, and meanwhile lets that host join. */
+export async function admitDuring<Name extends string>(
+  lab: Lab<Name>,
+  [inviter, line]: readonly [Name, string],
+  [host, join = JOIN]: readonly [Name, string?],
+): Promise<void> {
+  await lab.say(inviter, ': >/run/inviting');
+  await Promise.all([
+    lab.say(inviter, `set -o pipefail; ${line} 2>&1 | tee /run/inviting`),
+    untilSaid(lab, inviter, 'cat /run/inviting', /geobooth1\./).then((printed) =>
+      lab.say(host, join, invitationIn(printed)),
+    ),
+  ]);
+}
+
 async function typeCommands<Name extends string>(lab: Lab<Name>, plan: RingByCommands<Name>) {
   const placed = (member: Member<Name>) =>
     typeof member === 'string' ? { host: member, address: lab.host(member).address } : member;
@@ -51,10 +79,7 @@ async function typeCommands<Name extends string>(lab: Lab<Name>, plan: RingByCom
     first.host,
     `geo booth setup ${members.join(' ')} tickets ${plan.tickets}`,
   );
-  for (const { host, address } of others) {
-    const invitation = await lab.say(first.host, `geo booth invite ${address} 2>/dev/null`);
-    await lab.say(host, JOIN, invitation.split(' ').at(-1));
-  }
+  for (const { host, address } of others) await admit(lab, first.host, host, address);
   return said;
 }
 

@@ -6,6 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export interface WaitOptions {
   readonly timeoutMs?: number;
   readonly everyMs?: number;
+  /** For a costly probe: the rest grows to a third of the time that has passed, but not beyond this. */
+  readonly slowsToMs?: number;
 }
 
 const reasonOf = (error: unknown): string =>
@@ -19,9 +21,9 @@ const reasonOf = (error: unknown): string =>
 export const waitUntil = async <T>(
   what: string,
   probe: () => T | Promise<T>,
-  { timeoutMs = 30_000, everyMs = 50 }: WaitOptions = {},
+  { timeoutMs = 30_000, everyMs = 50, slowsToMs = 0 }: WaitOptions = {},
 ): Promise<Exclude<T, undefined | null | false>> => {
-  const deadline = performance.now() + timeoutMs;
+  const sinceMs = performance.now();
   let lastSeen = 'nothing';
   for (;;) {
     const beganAtMs = performance.now();
@@ -34,9 +36,10 @@ export const waitUntil = async <T>(
     } catch (error) {
       lastSeen = reasonOf(error);
     }
-    if (performance.now() >= deadline) {
+    if (performance.now() >= sinceMs + timeoutMs) {
       throw new Error(`waited ${String(timeoutMs)} ms for ${what}; last seen: ${lastSeen}`);
     }
-    await sleep(Math.max(everyMs, performance.now() - beganAtMs));
+    const slowedMs = Math.min(slowsToMs, (beganAtMs - sinceMs) / 3);
+    await sleep(Math.max(everyMs, slowedMs, performance.now() - beganAtMs));
   }
 };
