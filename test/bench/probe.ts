@@ -13,8 +13,6 @@ import { openRingClient, type RingClient } from './ring-client.ts';
 /** What can be measured from inside. Times are in milliseconds. */
 export type ProbePlan =
   | HoldersPlan
-  /** Waits until all members list all tickets; nothing is measured. */
-  | { readonly kind: 'serving'; readonly addresses: readonly string[] }
   /** Grants tickets, `atOnce` at a time: `total`. Fails at the end if any was refused. */
   | {
       readonly kind: 'grant-all';
@@ -87,12 +85,6 @@ async function measure(plan: ProbePlan): Promise<ProbeSamples> {
   if (plan.kind === 'holders') return playHolders(plan);
   const client = await openRingClient(CONFIGURATION);
   switch (plan.kind) {
-    case 'serving':
-      for (const address of plan.addresses) {
-        const options = { timeoutMs: SERVING_MS, everyMs: 20 };
-        await waitUntil(`${address} to serve`, () => client.list(address), options);
-      }
-      return {};
     case 'grant-all':
       return grantAll(client, plan);
     case 'cycles':

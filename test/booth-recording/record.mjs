@@ -1,4 +1,4 @@
-// Records the packets of the installed booth in recording.json: sudo node test/booth-recording/record.mjs
+// Records the packets of the installed booth in recording.json or another file: sudo node test/booth-recording/record.mjs [FILE]
 // The bundle is put into test/lab, because the lab looks for its scripts beside its own code.
 import { build } from 'esbuild';
 import { rm } from 'node:fs/promises';
@@ -17,7 +17,7 @@ try {
     logLevel: 'warning',
   });
   const { record } = await import(pathToFileURL(bundle).href);
-  await record(join(folder, 'recording.json'));
+  await record(process.argv[2] ?? join(folder, 'recording.json'));
 } finally {
   await rm(bundle, { force: true });
 }

@@ -1,31 +1,23 @@
 /** Records all scenarios, and the ids that booth gives to addresses. record.mjs calls it. */
 import { readFile, writeFile } from 'node:fs/promises';
-import { createLab } from '../lab/lab.ts';
+import { addressOf, onBoothRing } from '../lab/booth-ring.ts';
 import { programPath } from '../lab/members.ts';
-import { withClusterShim } from '../lab/plain-host.ts';
-import { addressOf } from '../lab/standard-ring.ts';
 import { runOrThrow } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { recordRing } from './booth-ring.ts';
+import { recordRing } from './record-ring.ts';
 import type { Recording } from './model.ts';
 import { scenarios } from './scenarios.ts';
 
 const addresses = [...Object.values(addressOf), '203.0.113.254', 'fd77::4', '2001:db8:a:b:c:d:e:f'];
 
 /** Starts a daemon on an isolated host with that address, and reads the id from its lock file. */
-async function memberIdOf(address: string): Promise<number> {
-  const lab = await createLab({
-    boot: withClusterShim,
-    hosts: [{ name: 'alone', address: '10.78.0.1' }],
-  });
-  try {
+function memberIdOf(address: string): Promise<number> {
+  const hosts = [{ name: 'alone', address: '10.78.0.1' }];
+  const members = { sites: ['10.78.0.2', '10.78.0.3'], arbitrators: [address] };
+  return onBoothRing({ hosts, ...members, lines: ['ticket = "web"'] }, async ({ lab }) => {
     const host = lab.host('alone');
     await host.exec('tee', ['/proc/sys/net/ipv6/conf/lo/disable_ipv6'], { input: '0' });
     await host.exec('ip', ['address', 'add', address, 'dev', 'lo']);
-    await host.writeConfiguration(
-      'booth.conf',
-      `arbitrator = ${address}\nsite = 10.78.0.2\nsite = 10.78.0.3\nticket = "web"\n`,
-    );
     await host.spawn(programPath('c', 'boothd'), ['daemon', '-D', '-S', '-s', address]);
     const lockFile = host.pathOf('/run/booth/booth.pid');
     return Number(
@@ -34,9 +26,7 @@ async function memberIdOf(address: string): Promise<number> {
         async () => /booth_id=(\d+)/.exec(await readFile(lockFile, 'utf8'))?.[1],
       ),
     );
-  } finally {
-    await lab.dispose();
-  }
+  });
 }
 
 export async function record(file: string): Promise<void> {

@@ -1,6 +1,6 @@
 /** What the recorded rings go through: the commands of an operator, restarts and network outages. */
-import { hostNames } from '../lab/standard-ring.ts';
-import type { BoothRing, RingScenario } from './booth-ring.ts';
+import { hostNames } from '../lab/booth-ring.ts';
+import type { RingScenario, Stage } from './record-ring.ts';
 
 const ticket = (name: string, ...more: readonly string[]): readonly string[] => [
   `ticket = "${name}"`,
@@ -10,11 +10,11 @@ const ticket = (name: string, ...more: readonly string[]): readonly string[] => 
   ...more,
 ];
 
-async function listEverywhere(ring: BoothRing): Promise<void> {
+async function listEverywhere(ring: Stage): Promise<void> {
   for (const name of hostNames) await ring.run(name, 'booth list');
 }
 
-async function grantAndRevoke(ring: BoothRing): Promise<void> {
+async function grantAndRevoke(ring: Stage): Promise<void> {
   await ring.run('site1', 'booth list');
   await ring.run('site1', 'booth revoke web');
   await ring.until('Ack. UpdE', () => ring.run('site1', 'booth grant -w web'));
@@ -26,7 +26,7 @@ async function grantAndRevoke(ring: BoothRing): Promise<void> {
   for (const name of hostNames) await ring.run(name, 'booth peers');
 }
 
-async function attributesAndErrors(ring: BoothRing): Promise<void> {
+async function attributesAndErrors(ring: Stage): Promise<void> {
   for (const command of [
     'booth grant missing',
     'booth revoke missing',
@@ -46,7 +46,7 @@ async function attributesAndErrors(ring: BoothRing): Promise<void> {
     await ring.run('site1', command);
 }
 
-async function failingHandler(ring: BoothRing): Promise<void> {
+async function failingHandler(ring: Stage): Promise<void> {
   await ring.until('Ack. UpdE', () => ring.run('site1', 'booth grant -w checked'));
   await ring.until('RVot Spdn', () => ring.lab.host('site1').writeConfiguration('unhealthy', ''));
   await ring.until('Ack. UpdE');
@@ -54,7 +54,7 @@ async function failingHandler(ring: BoothRing): Promise<void> {
   await ring.run('site1', 'booth grant -w checked');
 }
 
-async function outages(ring: BoothRing): Promise<void> {
+async function outages(ring: Stage): Promise<void> {
   await ring.lab.network.cut('site2', ['site1', 'arbitrator']);
   await ring.run('site1', 'booth grant web');
   await ring.run('site1', 'booth list');
@@ -70,7 +70,7 @@ async function outages(ring: BoothRing): Promise<void> {
   await ring.run('site2', 'booth peers');
 }
 
-async function missedRevoke(ring: BoothRing): Promise<void> {
+async function missedRevoke(ring: Stage): Promise<void> {
   await ring.until('Ack. UpdE', () => ring.run('site1', 'booth grant -F -w web'));
   await ring.lab.network.cut('site2', ['site1']);
   await ring.until('RJC! RVot Outd', () => ring.run('site1', 'booth revoke web'));
@@ -80,7 +80,7 @@ async function missedRevoke(ring: BoothRing): Promise<void> {
   await ring.run('site1', 'booth grant checked');
 }
 
-async function manualGrantedTwice(ring: BoothRing): Promise<void> {
+async function manualGrantedTwice(ring: Stage): Promise<void> {
   await ring.lab.network.cutOneWay('site1', 'site2');
   await ring.run('site1', 'booth grant -F by-hand');
   await listEverywhere(ring);
@@ -88,7 +88,7 @@ async function manualGrantedTwice(ring: BoothRing): Promise<void> {
   await listEverywhere(ring);
 }
 
-async function otherKeys(ring: BoothRing): Promise<void> {
+async function otherKeys(ring: Stage): Promise<void> {
   await ring.run('site1', 'booth list', 'text');
   await ring.run('site1', 'booth grant web', 'text');
   await ring.run('site1', 'booth list', null);
@@ -102,7 +102,7 @@ const lines = [
   ...ticket('by-hand', 'mode = manual'),
 ];
 
-async function everyday(ring: BoothRing): Promise<void> {
+async function everyday(ring: Stage): Promise<void> {
   await grantAndRevoke(ring);
   await attributesAndErrors(ring);
   await failingHandler(ring);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
 import { createLab, type Lab } from '../lab/lab.ts';
+import { installGeobooth } from '../lab/members.ts';
 import { withUnits, unitProperty } from '../lab/systemd-host.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
@@ -39,11 +40,12 @@ describeWith(needs, 'booth@.service of Debian', () => {
     const boot = withUnits({ ...units, 'page.service': page });
     lab = await createLab({ hosts: [{ name: 'alpha', address: '10.77.0.1', boot }] });
     host = lab.host('alpha');
-    const script = join(import.meta.dirname, '..', 'lab', 'place-of-booth.bash');
-    expect(await run(`mount --bind ${etc} /etc/booth`)).toMatchObject({ code: 0 });
+    await host.say(`mount --bind ${etc} /etc/booth`);
     refused = await host.exec(join(distDirectory, 'geo'), ['booth', 'enable', '--name', 'ring']);
-    const placed = await run(`bash ${script} ${distDirectory}`);
-    expect(placed).toMatchObject({ code: 0, stderr: '' });
+    // This kind of host shares /usr with the machine.
+    const layers = 'lowerdir=/usr/sbin,upperdir=/run/sbin,workdir=/run/sbin-work';
+    await host.say(`mkdir /run/sbin{,-work} && mount -t overlay overlay -o ${layers} /usr/sbin`);
+    await installGeobooth(host, '/usr/sbin');
   });
   afterAll(async () => {
     await lab.dispose();
@@ -81,11 +83,7 @@ describeWith(needs, 'booth@.service of Debian', () => {
   });
 
   test('restarts a site with its ticket held and its service running', async () => {
-    const say = async (line: string): Promise<string> => {
-      const { code, stdout, stderr } = await run(line);
-      expect(code, `${line}: ${stdout}${stderr}`).toBe(0);
-      return stdout;
-    };
+    const { say } = host;
     // What is enabled is written down in the machine's own folder.
     const enabled = '/etc/systemd/system';
     await say(`mount -t tmpfs tmpfs ${enabled} && geo booth enable --name site`);

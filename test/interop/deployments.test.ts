@@ -1,6 +1,7 @@
 /** Real daemons on hosts as clouds, containers and cleaners of /run leave them. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createLab, type Lab } from '../lab/lab.ts';
+import { installGeobooth } from '../lab/members.ts';
 import { withClusterShim } from '../lab/plain-host.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -22,23 +23,15 @@ describeWith(
       lab = await createLab({ boot: withClusterShim, hosts });
       for (const { name } of hosts) {
         await lab.host(name).writeConfiguration('booth.conf', ring());
-        await say(
-          'mount -t tmpfs -o mode=755 tmpfs /var/lib && touch /run/hosts && mount --bind /run/hosts /etc/hosts',
-          name,
-        );
+        await installGeobooth(lab.host(name));
+        await lab.say(name, ': >/etc/hosts');
       }
     });
     afterEach(() => lab.dispose());
 
-    const run = (line: string, name = 'alpha') =>
-      lab.host(name).exec('bash', ['-c', `PATH=${distDirectory}:$PATH\n${line}`]);
-    async function say(line: string, name = 'alpha'): Promise<string> {
-      const { code, stdout, stderr } = await run(line, name);
-      expect(code, `${line}: ${stdout}${stderr}`).toBe(0);
-      return stdout + stderr;
-    }
+    const say = (line: string, name = 'alpha') => lab.say(name, line);
     async function refused(line: string, name = 'alpha'): Promise<string> {
-      const { code, stdout, stderr } = await run(line, name);
+      const { code, stdout, stderr } = await lab.run(name, line);
       expect(code, `${line}: ${stdout}${stderr}`).not.toBe(0);
       return stdout + stderr;
     }
@@ -152,9 +145,9 @@ describeWith(
     test('an arbitrator changes its user only if booth.conf names one', async () => {
       const user =
         'boothd daemon && geo status >/dev/null && ps -o uid=,gid= -C boothd && geo booth stop 2>/dev/null';
-      expect((await say(user)).trim()).toMatch(/^0 +0$/);
+      expect(await say(user)).toMatch(/^0 +0$/);
       await write('booth.conf', `arbitrator-user = nobody\n${ring()}`);
-      expect((await say(user)).trim()).toMatch(/^65534 +65534$/);
+      expect(await say(user)).toMatch(/^65534 +65534$/);
       await write('booth.conf', `arbitrator-user = nobody\narbitrator-group = missing\n${ring()}`);
       expect(await refused('boothd daemon')).toContain('[user-not-changed]');
     });

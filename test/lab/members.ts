@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { distDirectory } from '../support/machine.ts';
 import { type Daemon, startDaemon, untilServing } from '../support/ring-daemon.ts';
 import type { CommandOptions, CommandOutcome } from '../support/run-command.ts';
-import { waitUntil } from '../support/wait-until.ts';
 import type { Host } from './host.ts';
 
 /** `c`: Debian's booth; `geobooth`: the programs of this repository, built. */
@@ -34,6 +33,12 @@ export interface MemberPlan {
 /** Absolute path of a program of the given kind. */
 export const programPath = (kind: ProgramKind, program: 'boothd' | ClientProgram): string =>
   join(kind === 'c' ? '/usr/sbin' : distDirectory, program);
+
+/** Links our programs on a host that has Debian's booth. They come first on the PATH, or replace booth's in /usr/sbin. */
+export const installGeobooth = (host: Host, folder = '/usr/local/sbin'): Promise<string> =>
+  host.say(
+    `ln -sf ${distDirectory}/{geo,boothd,booth,geostore,booth-keygen,geobooth-arbitrator} ${folder}`,
+  );
 
 /** Where a geobooth member of this host keeps its state. */
 export const stateDirectoryOf = (host: Host): string => join(host.folder, 'state');
@@ -74,24 +79,8 @@ export const waitUntilServing = ({ host, kind, process }: Member): Promise<void>
   untilServing(
     process,
     async () => (await runClient(kind, host, ['booth', 'list', '-s', host.address])).code === 0,
-    { timeoutMs: 20_000, everyMs: 250 },
+    { timeoutMs: 90_000, everyMs: 250 },
   );
-
-/**
- * Waits until the member votes on all its tickets. Daemons of booth do so at once. A geobooth member that starts
- * without state abstains for one lease, unless all others run geobooth too, and logs the end of that for each ticket.
- */
-export const waitUntilVoting = async (
-  member: Member,
-  { ticketCount, expireMs }: { readonly ticketCount: number; readonly expireMs: number },
-): Promise<void> => {
-  if (member.kind === 'c') return;
-  await waitUntil(
-    `${member.process.name} to vote`,
-    () => member.log().split('abstention-ended').length > ticketCount,
-    { timeoutMs: expireMs * 1.01 + 10_000, everyMs: 100 },
-  );
-};
 
 /** A line of `booth list`. `leader` is an address, `none` (revoked) or `NONE` (unknown). */
 export interface ListedTicket {

@@ -51,10 +51,6 @@ for directory in cib pengine cores blackbox; do
   install -d -o hacluster -g haclient -m 0750 "/var/lib/pacemaker/$directory"
 done
 chown hacluster:haclient /var/lib/pacemaker /var/log/pacemaker
-# Changes below /usr, such as agents and fake programs of a test, stay in this host.
-mkdir /run/usr && mount -t tmpfs tmpfs /run/usr
-mkdir /run/usr/files /run/usr/work
-mount -t overlay overlay -o lowerdir=/usr,upperdir=/run/usr/files,workdir=/run/usr/work /usr
 install -D -m 0755 "$folder/ledger" /usr/lib/ocf/resource.d/test/ledger
 # Pacemaker finds fence agents only here.
 install -m 0755 "$folder/fence_lab" /usr/sbin/fence_lab

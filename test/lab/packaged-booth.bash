@@ -5,14 +5,6 @@
 set -eu
 programs=$1
 
-for directory in /usr /var/lib/dpkg; do
-  [[ $(stat -f -c %T "$directory") != overlayfs ]] || continue
-  place=/run/own/$(tr / - <<<"${directory#/}")
-  mkdir -p "$place"
-  mount -t tmpfs tmpfs "$place"
-  mkdir "$place/files" "$place/work"
-  mount -t overlay overlay -o "lowerdir=$directory,upperdir=$place/files,workdir=$place/work" "$directory"
-done
 ln -s "$programs" /usr/local/lib/geobooth
 cat >/usr/local/sbin/apt <<'APT'
 #!/bin/bash

@@ -2,20 +2,14 @@
 // the grant in the other site's cluster. Rings of both kinds run side by side.
 import { readTicketCalls, changeOf, ticketOf, type TicketCall } from '../../lab/cluster-shim.ts';
 import type { Host } from '../../lab/host.ts';
-import { addressOf } from '../../lab/standard-ring.ts';
+import { addressOf, shortLease as timings } from '../../lab/booth-ring.ts';
+import type { ProgramKind } from '../../lab/members.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { quantile } from '../measure.ts';
 import type { Part, PartContext } from '../part.ts';
 import { runProbe } from '../probe.ts';
-import {
-  availableKinds,
-  missingReference,
-  startBenchRing,
-  stockBooth,
-  type BenchRing,
-} from '../ring.ts';
+import { availableKinds, missingReference, startBenchRing, stockBooth } from '../ring.ts';
 
-const timings = { expireSeconds: 10, timeoutSeconds: 1, retries: 3 };
 const expireMs = timings.expireSeconds * 1000;
 /** A lease, an election, and reserve for a slow machine. */
 const FAILOVER_LIMIT_MS = 3 * expireMs;
@@ -32,7 +26,7 @@ export const failoverPart: Part = {
       Array.from({ length: deaths }, async () => ({ kind, ms: await measureOne(context, kind) })),
     );
     const outcomes = await Promise.all(runs);
-    const msOf = (kind: BenchRing['kind']): readonly number[] =>
+    const msOf = (kind: ProgramKind): readonly number[] =>
       outcomes.filter((outcome) => outcome.kind === kind).map(({ ms }) => ms);
     const [ours, theirs] = [msOf('geobooth'), msOf('c')];
     for (const [what, share] of [
@@ -53,7 +47,7 @@ export const failoverPart: Part = {
 };
 
 /** Milliseconds that one failover took beyond the lease. */
-async function measureOne(context: PartContext, kind: BenchRing['kind']): Promise<number> {
+async function measureOne(context: PartContext, kind: ProgramKind): Promise<number> {
   const ring = await startBenchRing(context, {
     kind,
     ticketCount: 1,
@@ -61,7 +55,7 @@ async function measureOne(context: PartContext, kind: BenchRing['kind']): Promis
     cluster: 'recording',
   });
   const [ticket = ''] = ring.tickets;
-  const [site1, site2] = [ring.host('site1'), ring.host('site2')];
+  const [site1, site2] = [ring.lab.host('site1'), ring.lab.host('site2')];
   const grant = {
     kind: 'grant-all',
     address: addressOf.site1,

@@ -1,7 +1,8 @@
 // What a ring costs its hosts and how long its operators wait, with 1, 100 and 1,000 tickets that site 1 holds. One ring runs
 // after the other: with 1,000 tickets, the programs that Debian's booth starts need more than one processor.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addressOf } from '../../lab/standard-ring.ts';
+import { addressOf, type BoothRing } from '../../lab/booth-ring.ts';
+import { daemonLine, type ProgramKind } from '../../lab/members.ts';
 import { compareMedians, type Measure } from '../measure.ts';
 import type { Part, PartContext } from '../part.ts';
 import { unmetRequirements } from '../../support/machine.ts';
@@ -12,7 +13,6 @@ import {
   missingReference,
   startBenchRing,
   stockBooth,
-  type BenchRing,
   type BenchRingPlan,
 } from '../ring.ts';
 
@@ -63,7 +63,7 @@ async function compareRings(context: PartContext, load: Load): Promise<void> {
   const { count, cluster } = load;
   const tickets = `${String(count)} ${count === 1 ? 'ticket' : 'tickets'}`;
   const name = cluster === 'pacemaker' ? `${tickets} in Pacemaker` : tickets;
-  const measured = new Map<BenchRing['kind'], Measured>();
+  const measured = new Map<ProgramKind, Measured>();
   for (const kind of availableKinds())
     measured.set(kind, await measureRing(context, { kind, ...load }));
   const [ours, theirs] = [measured.get('geobooth'), measured.get('c')];
@@ -95,7 +95,7 @@ async function measureRing(
   { kind, count, cluster }: Load & Pick<BenchRingPlan, 'kind'>,
 ): Promise<Measured> {
   const ring = await startBenchRing(context, { kind, ticketCount: count, timings, cluster });
-  const site1 = ring.host('site1');
+  const site1 = ring.lab.host('site1');
   const { tickets } = ring;
   const [ticket = ''] = tickets;
   const cycles = { kind: 'cycles', address, other: addressOf.site2, ticket } as const;
@@ -115,7 +115,7 @@ async function measureRing(
 const address = addressOf.site1;
 
 /** Memory is the highest of one reading a second, as it rises and falls with the collections of garbage. */
-async function measureUsage(ring: BenchRing, seconds: number): Promise<Samples> {
+async function measureUsage(ring: BoothRing, seconds: number): Promise<Samples> {
   const read = (name: 'site1' | 'arbitrator') => readProcessUsage(ring.member(name).process.pid);
   await sleep(SETTLING_MS);
   const before = read('site1');
@@ -136,10 +136,11 @@ async function measureUsage(ring: BenchRing, seconds: number): Promise<Samples> 
 }
 
 /** Ends the ring. */
-async function measureStart(ring: BenchRing, rounds: number): Promise<Samples> {
+async function measureStart(ring: BoothRing, rounds: number): Promise<Samples> {
   await ring.member('site1').process.kill();
-  const plan = { kind: 'starts', address, daemon: ring.daemon, rounds } as const;
-  const start = await runProbe(ring.host('site1'), plan, PROBE_LIMIT_MS);
+  const daemon = daemonLine(ring.planOf('site1', ring.member('site1').kind));
+  const plan = { kind: 'starts', address, daemon, rounds } as const;
+  const start = await runProbe(ring.lab.host('site1'), plan, PROBE_LIMIT_MS);
   await Promise.all([
     ring.member('site2').process.kill(),
     ring.member('arbitrator').process.kill(),

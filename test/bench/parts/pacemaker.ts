@@ -3,12 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '../../lab/host.ts';
 import type { Member } from '../../lab/members.ts';
-import { addressOf } from '../../lab/standard-ring.ts';
+import { addressOf, type BoothRing } from '../../lab/booth-ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { quantile } from '../measure.ts';
 import type { Part } from '../part.ts';
 import { runProbe } from '../probe.ts';
-import { startBenchRing, type BenchRing } from '../ring.ts';
+import { startBenchRing } from '../ring.ts';
 
 const timings = { expireSeconds: 60, renewalSeconds: 15, timeoutSeconds: 2, retries: 3 };
 const LIMIT_MS = 90_000;
@@ -26,11 +26,11 @@ export const pacemakerPart: Part = {
     const ring = await startBenchRing(context, plan);
     const { tickets } = ring;
     const address = addressOf.site1;
-    const site = ring.host('site2');
+    const site = ring.lab.host('site2');
     await tieToAll(site, [...tickets, ...oneByOne]);
     const value = (await oneByOneMs(site, oneByOne)) / oneByOne.length;
     await runProbe(
-      ring.host('site1'),
+      ring.lab.host('site1'),
       { kind: 'grant-all', address, tickets, atOnce: 20 },
       LIMIT_MS,
     );
@@ -85,12 +85,12 @@ const storedTickets = async (site: Host): Promise<string> =>
   (await site.exec('cibadmin', ['--query', '--xpath', '//tickets'])).stdout;
 
 /** For each ticket, from its election to the cluster's word that it is granted. */
-async function takeOverMs(ring: BenchRing): Promise<readonly number[]> {
+async function takeOverMs(ring: BoothRing): Promise<readonly number[]> {
   const storedAt = new Map<string, number>();
   await waitUntil(
     'all tickets to be granted in the cluster',
     async () => {
-      const stored = await storedTickets(ring.host('site2'));
+      const stored = await storedTickets(ring.lab.host('site2'));
       for (const [state, ticket = ''] of stored.matchAll(/<ticket_state id="([^"]+)"[^>]*>/g)) {
         const isNew = !storedAt.has(ticket) && !oneByOne.includes(ticket);
         if (isNew && state.includes(' granted="true"')) storedAt.set(ticket, Date.now());

@@ -1,7 +1,7 @@
 // What a calm site costs its host when its Pacemaker cluster has many resources. Other members ask it every 10 s what runs.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Host } from '../../lab/host.ts';
-import { addressOf } from '../../lab/standard-ring.ts';
+import { addressOf } from '../../lab/booth-ring.ts';
 import type { Part } from '../part.ts';
 import { runProbe } from '../probe.ts';
 import { readProcessUsage } from '../process-usage.ts';
@@ -23,7 +23,7 @@ export const resourcesPart: Part = {
     const plan = { kind: 'geobooth', ticketCount: 1, timings, cluster: 'pacemaker' } as const;
     const ring = await startBenchRing(context, plan);
     const { tickets } = ring;
-    const site = ring.host('site1');
+    const site = ring.lab.host('site1');
     const address = addressOf.site1;
     await runProbe(site, { kind: 'grant-all', address, tickets, atOnce: 1 }, LIMIT_MS);
     const cpuSecs = (): number => {

@@ -5,13 +5,14 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { attribute, childrenNamed, descendantsNamed } from '../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../core/cluster/xml/read.ts';
 import type { Instance } from '../../../core/cluster/scheduler/instances.ts';
+import { boothRingOn, ticketLines } from '../../lab/booth-ring.ts';
 import { createLab, type Lab } from '../../lab/lab.ts';
+import { installGeobooth, stateDirectoryOf } from '../../lab/members.ts';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
 import { withClusterShim, withBooth } from '../../lab/plain-host.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { changesOf, changingLines, otherLines, prepare, sayAll } from './every-command.ts';
-import { loseQuorum } from './lost-quorum.ts';
 
 const needs = [
   'linux',
@@ -59,13 +60,48 @@ async function instancesInMonitor(lab: Lab): Promise<readonly string[]> {
     .toSorted();
 }
 
+/** The cluster falls into two halves without quorum while it holds T. Then its daemon ends, as one that the cluster runs would. */
+async function loseQuorum(lab: Lab): Promise<void> {
+  const [site, , arbitrator] = lab.hosts;
+  const timings = { expireSeconds: 20, renewalSeconds: 9, timeoutSeconds: 2, retries: 3 };
+  const ring = await boothRingOn(lab, {
+    sites: [site.address],
+    arbitrators: [arbitrator.address],
+    lines: ticketLines(['T'], timings),
+  });
+  const until = (host: string, line: string, said: string) =>
+    expect.poll(() => lab.say(host, line), { timeout: 90_000, interval: 1000 }).toContain(said);
+  const explain = `geo booth ticket explain T --state-dir ${stateDirectoryOf(arbitrator)}`;
+  const locate = 'crm_resource --locate -r till';
+  for (const host of [site, arbitrator]) await installGeobooth(host);
+  await ring.start({ alpha: 'geobooth', arbitrator: 'geobooth' });
+  await ring.untilVoting();
+  await site.say('booth grant -w T');
+  await until('alpha', locate, 'is running on');
+  await lab.network.cut('alpha', 'beta');
+  await until('arbitrator', explain, 'site: its cluster has no quorum');
+  expect(await arbitrator.say(explain)).toContain('T is held by site');
+  for (const node of ['alpha', 'beta']) await until(node, 'crm_mon -1', 'WITHOUT quorum');
+
+  await ring.member('alpha').process.stop();
+  await until('arbitrator', 'booth list', 'leader: NONE');
+  await lab.network.heal();
+  await until('alpha', 'crm_mon -1', 'Online: [ alpha beta ]');
+  await site.say('crm_resource --wait');
+  // The cluster has the ticket as it was, and an end of the lease that nobody has moved.
+  expect(await site.say('crm_ticket -t T -G granted')).toBe('true');
+  await until('alpha', locate, 'is NOT running');
+  await ring.start({ alpha: 'geobooth' });
+  await until('alpha', locate, 'is running on');
+}
+
 describeWith(needs, 'the nodes of a Pacemaker cluster', () => {
   let lab: Lab;
   beforeAll(async () => {
-    const hosts = ['alpha', 'beta', 'delta'].map((name, index) => ({
+    const hosts = ['alpha', 'beta', 'arbitrator'].map((name, index) => ({
       name,
       address: `10.77.1.${String(index + 1)}`,
-      boot: name === 'delta' ? withClusterShim : withBooth,
+      boot: name === 'arbitrator' ? withClusterShim : withBooth,
     }));
     lab = await createLab({ hosts });
     const nodes = [lab.host('alpha'), lab.host('beta')];
@@ -251,6 +287,6 @@ describeWith(needs, 'the nodes of a Pacemaker cluster', () => {
   test('without quorum run nothing, and nothing that lost its ticket when it is back', async () => {
     await geo('alpha', 'resource create till ocf:pacemaker:Dummy');
     await geo('alpha', 'constraint ticket add T till --wait=120');
-    await loseQuorum(lab, ['alpha', 'beta'], 'till');
+    await loseQuorum(lab);
   });
 });

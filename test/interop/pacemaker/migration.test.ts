@@ -2,16 +2,16 @@
 // manual: the ticket stays where it is, and what runs under it is never stopped. The holder is swapped last, and its
 // service is ordered after the daemon.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { resolve } from 'node:path';
+import { expect } from 'vitest';
 import type { Host } from '../../lab/host.ts';
-import { describeWith } from '../../support/requirements.ts';
+import { distDirectory, testWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { onPacemakerRing, TICKET, type PacemakerRing } from './pacemaker-ring.ts';
+import { logOf, onPacemakerRing, type PacemakerRing, soleTicket, WAIT } from './pacemaker-ring.ts';
 
 /** The holder stops its resources once the retries of a renewal are over, so a restart of its daemon has to fit into them. */
-const plan = { expireSeconds: 30, retries: 12, acquireAfterSeconds: 4 };
-const WAIT = { timeoutMs: 120_000, everyMs: 250 };
+const lease = { expireSeconds: 30, renewalSeconds: 15, retries: 12, acquireAfterSeconds: 4 };
+const ticket = { ...soleTicket, ...lease };
 /** As `pcs booth create ip` makes it, but for the address, which the hosts of the lab have. */
 const SERVICE = `<primitive id="booth-booth-service" class="ocf" provider="pacemaker" type="booth-site">
   <instance_attributes id="booth-booth-service-instance_attributes">
@@ -21,7 +21,7 @@ const SERVICE = `<primitive id="booth-booth-service" class="ocf" provider="pacem
 </primitive>`;
 
 const page = 'docs/booth.md';
-const manual = readFileSync(join(import.meta.dirname, '..', '..', '..', page), 'utf8');
+const manual = readFileSync(page, 'utf8');
 
 /** The first indented block below a heading of the manual, as root types it. */
 function linesBelow(title: string): string {
@@ -39,17 +39,15 @@ const takePlace = linesBelow('Installing in place of booth');
 async function swap(ring: PacemakerRing, host: Host, lines: string): Promise<void> {
   // A line for the clusters says behind it what to type at an arbitrator instead.
   const typed = host === ring.arbitrator ? lines.replaceAll(/^.*# an arbitrator: /gm, '') : lines;
-  await ring.say(host, 'bash', '-e', '-c', typed);
+  await host.say(`set -e\n${typed}`);
   // It has no memory of what booth has promised here.
   const isFirstOfOurs = lines.includes(takePlace);
   await waitUntil(
     `the new daemon at ${host.name} to vote`,
     async () => {
       const log =
-        host === ring.arbitrator
-          ? host.pathOf('/run/booth/unit.log')
-          : join(host.folder, 'state/daemon.log');
-      if (isFirstOfOurs && !readFileSync(log, 'utf8').includes(VOTES)) return false;
+        host === ring.arbitrator ? await host.say('cat /run/booth/unit.log') : logOf(host);
+      if (isFirstOfOurs && !log.includes(VOTES)) return false;
       return (await host.exec('/usr/sbin/booth', ['list', '-s', host.address])).code === 0;
     },
     WAIT,
@@ -60,25 +58,24 @@ async function swap(ring: PacemakerRing, host: Host, lines: string): Promise<voi
  * Both sites name the first as the holder, it renews, and everything there still runs as it was started once. Whoever
  * swaps daemons waits for this before the next one.
  */
-async function expectHeld({ one, two, runs, say }: PacemakerRing): Promise<void> {
-  const before = await say(one, '/usr/sbin/booth', 'list');
+async function expectHeld(ring: PacemakerRing): Promise<void> {
+  const { one, two, lab } = ring;
+  const before = await lab.say('site1', 'booth list');
   await waitUntil(
     'a renewal that both sites know of',
     async () => {
-      const lists = await Promise.all(
-        [one, two].map((host) => say(host, '/usr/sbin/booth', 'list')),
-      );
+      const lists = await Promise.all([one, two].map(({ name }) => lab.say(name, 'booth list')));
       const isHeld = lists.every((list) => list.includes(`leader: ${one.address}`));
       if (isHeld && lists[0] !== before) return true;
       throw new Error(lists.join(' / '));
     },
-    WAIT,
+    { ...WAIT, everyMs: 2000 },
   );
-  expect(runs(one).map(({ resource, toMs }) => [resource, toMs])).toEqual([
+  expect((await ring.runs(ticket, one)).map(({ resource, toMs }) => [resource, toMs])).toEqual([
     ['first', Infinity],
     ['second', Infinity],
   ]);
-  expect(runs(two)).toEqual([]);
+  expect(await ring.runs(ticket, two)).toEqual([]);
 }
 
 interface Cost {
@@ -90,7 +87,7 @@ interface Cost {
 
 /** All that the log of a cluster tells so far; lines of a change that is not complete yet are left out. */
 function costSoFar(host: Host): Cost {
-  const path = join(host.folder, 'node', 'var-log-pacemaker', 'pacemaker.log');
+  const path = host.pathOf('/var/log/pacemaker/pacemaker.log');
   const parts = readFileSync(path, 'utf8').split(/Completed cib_(?=\w+ operation )/);
   const told = parts
     .slice(0, -1)
@@ -114,59 +111,57 @@ async function costOf(host: Host, step: () => Promise<unknown>): Promise<Cost> {
   };
 }
 
-describeWith(
-  [
-    ...(['linux', 'root', 'namespaces', 'pacemaker', 'geobooth-build', 'debian-booth'] as const),
-    ...(['pcs', 'booth-agents'] as const),
-  ],
-  'a rolling swap of the daemons',
-  () => {
-    test('keeps the ticket and what runs under it, there and back', { timeout: 900_000 }, () =>
-      onPacemakerRing(plan, async (ring) => {
-        const { one, two, arbitrator, say } = ring;
-        const hosts = [arbitrator, two, one];
-        await swap(ring, arbitrator, 'systemctl restart booth@booth');
-        const start = `cibadmin --create --scope resources --xml-text '${SERVICE}'`;
-        for (const site of [two, one]) await swap(ring, site, start);
-        await say(one, '/usr/sbin/booth', 'grant', '-w', '-s', one.address, TICKET);
-        await ring.untilRunning(one);
-        await say(one, 'pcs', 'constraint', 'order', 'booth-booth-service', 'then', 'first');
-        const doctor = await one.exec('/usr/local/lib/geobooth/geo', ['doctor']);
-        expect(doctor.stdout).toMatch(/^WARNING daemon-restart: /m);
-        expect(doctor.stdout).not.toMatch(/^(?:ERROR|WARNING ring)/m);
-        const restart = linesBelow('From booth to geobooth');
-        const toOurs = async (host: Host): Promise<void> => {
-          await swap(ring, host, `${takePlace}${restart}`);
-          await expectHeld(ring);
-        };
-        const booth = await costOf(one, () => toOurs(arbitrator));
-        await toOurs(two);
-        await toOurs(one);
-        const renewTwice = async (): Promise<void> => {
-          await expectHeld(ring);
-          await expectHeld(ring);
-        };
-        const renewals = costOf(one, renewTwice);
-        const elsewhere = await costOf(two, () => renewals);
-        // One change for each renewal, as booth; and none where nothing is new, which booth makes as well.
-        expect(booth.changes).toBeGreaterThanOrEqual(booth.renewals);
-        expect((await renewals).changes).toBe((await renewals).renewals);
-        expect(elsewhere.changes).toBe(0);
+async function swapThereAndBack(ring: PacemakerRing): Promise<void> {
+  const [one, two, arbitrator] = ring.lab.hosts;
+  const hosts = [arbitrator, two, one];
+  for (const host of hosts)
+    await host.say(`bash ${resolve('test/lab/packaged-booth.bash')} ${distDirectory}`);
+  await swap(ring, arbitrator, 'systemctl restart booth@booth');
+  const start = `cibadmin --create --scope resources --xml-text '${SERVICE}'`;
+  for (const site of [two, one]) await swap(ring, site, start);
+  await one.say(`booth grant -w -s ${one.address} T`);
+  await ring.untilRunning(ring.one, ticket);
+  await one.say('pcs constraint order booth-booth-service then first');
+  const doctor = await one.exec('/usr/local/lib/geobooth/geo', ['doctor']);
+  expect(doctor.stdout).toMatch(/^WARNING daemon-restart: /m);
+  expect(doctor.stdout).not.toMatch(/^(?:ERROR|WARNING ring)/m);
+  const restart = linesBelow('From booth to geobooth');
+  const toOurs = async (host: Host): Promise<void> => {
+    await swap(ring, host, `${takePlace}${restart}`);
+    await expectHeld(ring);
+  };
+  const booth = await costOf(one, () => toOurs(arbitrator));
+  await toOurs(two);
+  await toOurs(one);
+  const renewTwice = async (): Promise<void> => {
+    await expectHeld(ring);
+    await expectHeld(ring);
+  };
+  const renewals = costOf(one, renewTwice);
+  const elsewhere = await costOf(two, () => renewals);
+  // One change for each renewal, as booth; and none where nothing is new, which booth makes as well.
+  expect(booth.changes).toBeGreaterThanOrEqual(booth.renewals);
+  expect((await renewals).changes).toBe((await renewals).renewals);
+  expect(elsewhere.changes).toBe(0);
 
-        await swap(ring, one, linesBelow('Remove the lease constraints on the holder'));
-        await expectHeld(ring);
-        const status = await say(one, '/usr/local/lib/geobooth/geo', 'booth', 'status');
-        expect(status).toContain('dead-man = off: if the daemon dies');
-        for (const host of hosts) {
-          const back = linesBelow('Put booth back on all hosts');
-          const byHand = linesBelow('If the service depends on the daemon');
-          await swap(ring, host, host === one ? back.replace(/^pcs .*/m, byHand) : back);
-          await expectHeld(ring);
-        }
-        // Nothing of ours is left that would end what booth holds now.
-        const constraints = await say(one, 'cibadmin', '--query', '--scope', 'constraints');
-        expect(constraints).not.toContain('geobooth');
-      }),
-    );
-  },
+  await swap(ring, one, linesBelow('Remove the lease constraints on the holder'));
+  await expectHeld(ring);
+  const status = await one.say('/usr/local/lib/geobooth/geo booth status');
+  expect(status).toContain('dead-man = off: if the daemon dies');
+  for (const host of hosts) {
+    const back = linesBelow('Put booth back on all hosts');
+    const byHand = linesBelow('If the service depends on the daemon');
+    await swap(ring, host, host === one ? back.replace(/^pcs .*/m, byHand) : back);
+    await expectHeld(ring);
+  }
+  // Nothing of ours is left that would end what booth holds now.
+  const constraints = await one.say('cibadmin --query --scope constraints');
+  expect(constraints).not.toContain('geobooth');
+}
+
+const needs = ['linux', 'root', 'namespaces', 'pacemaker', 'geobooth-build'] as const;
+testWith(
+  [...needs, 'debian-booth', 'pcs', 'booth-agents'],
+  'a rolling swap of the daemons keeps the ticket and what runs under it, there and back',
+  () => onPacemakerRing([ticket], swapThereAndBack),
 );

@@ -1,149 +1,200 @@
-// Two sites with a real Pacemaker cluster each, and an arbitrator: a group of ledger agents is tied to the ticket at
-// both. What ran where is in their ledgers, by the clock that all hosts share.
-import { readFileSync } from 'node:fs';
+// Two sites with real Pacemaker clusters, and an arbitrator. Groups of ledger agents are tied to the tickets, so the ledgers and
+// the records of the power switches show what ran where, by the clock that all hosts share.
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import {
+  addressOf,
+  type BoothRing,
+  isVoting,
+  onBoothRing,
+  standardHosts,
+  timingLines,
+} from '../../lab/booth-ring.ts';
 import type { Host } from '../../lab/host.ts';
-import { createLab, type Lab } from '../../lab/lab.ts';
-import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
-import { withClusterShim, withBooth } from '../../lab/plain-host.ts';
-import { printRing } from '../../lab/ring-configuration.ts';
-import { readLedger, type LedgerLine } from '../../processes/chaos/evidence.ts';
-import { printGroup } from '../../processes/chaos/site-cib.ts';
-import { runsOf, type ResourceRun } from '../../processes/chaos/tenure.ts';
-import { distDirectory } from '../../support/machine.ts';
+import { installGeobooth, stateDirectoryOf } from '../../lab/members.ts';
+import { type PacemakerSite, powerChanges, startPacemakerSite } from '../../lab/pacemaker-site.ts';
+import { withBooth } from '../../lab/plain-host.ts';
+import { readLedger } from '../../processes/chaos/evidence.ts';
+import { type ResourceRun, runsOf } from '../../processes/chaos/tenure.ts';
+import { type OperationTimes, printPrimitive } from '../../support/primitive-xml.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
-export const TICKET = 'T';
-const resources = ['first', 'second'];
-const WAIT = { timeoutMs: 90_000, everyMs: 200 };
-
-export interface PacemakerRing {
-  readonly one: Host;
-  readonly two: Host;
-  readonly arbitrator: Host;
-  /** Runs a program at a host; a failure is an error. */
-  say(host: Host, ...words: readonly [string, ...string[]]): Promise<string>;
-  /** Until all of the group has started there. */
-  untilRunning(host: Host): Promise<unknown>;
-  runs(host: Host): readonly ResourceRun[];
+/** `address` is that of the site in booth.conf. */
+export interface RingSite extends PacemakerSite {
+  readonly address: string;
 }
 
-export interface PacemakerRingPlan {
+/** A ticket, and the resources of the group that depends on it. */
+export interface TiedTicket {
+  readonly name: string;
+  readonly resources: readonly string[];
   readonly expireSeconds: number;
   readonly acquireAfterSeconds: number;
-  /** By default half of `expireSeconds`. */
   readonly renewalSeconds?: number;
-  /** One second each; default: 3. */
   readonly retries?: number;
+  readonly lossPolicy?: 'stop' | 'freeze' | 'fence';
+  readonly operations?: OperationTimes;
+  /** How long each resource takes to stop. */
+  readonly stopSeconds?: number;
 }
 
-/**
- * Runs a test on such a ring of its own: the clusters run, with the group in them, and no daemon of the ring yet.
- * Programs are installed as a package would (packaged-booth.bash). What the test throws is followed by all logs and by
- * what the clusters did.
- */
-export async function onPacemakerRing(
-  plan: PacemakerRingPlan,
-  test: (ring: PacemakerRing) => Promise<void>,
-): Promise<void> {
-  const lab = await createLab({
-    boot: withClusterShim,
-    hosts: [
-      { name: 'alpha', address: '10.77.2.1', boot: withBooth },
-      { name: 'beta', address: '10.77.2.2', boot: withBooth },
-      { name: 'gamma', address: '10.77.2.3' },
-    ],
-  });
-  try {
-    const ring = await startPacemakerRing(lab, plan);
-    try {
-      await test(ring);
-    } catch (error) {
-      throw new Error(`${String(error)}\n${await evidenceOf(ring)}`, { cause: error });
-    }
-  } finally {
-    await lab.dispose();
-  }
-}
-
-async function evidenceOf({ one, two, arbitrator }: PacemakerRing): Promise<string> {
-  const script = `tail -c 6000 /run/booth/unit.log
-grep -E 'Initiating|aborted|Completed cib' /var/log/pacemaker/pacemaker.log | tail -n 40
-cibadmin --query --scope constraints; cibadmin --query --xpath //tickets`;
-  const parts = [one, two, arbitrator].map(
-    async ({ name, exec }) => `== ${name}\n${(await exec('bash', ['-c', script])).stdout}`,
-  );
-  return (await Promise.all(parts)).join('\n');
-}
-
-async function startPacemakerRing(lab: Lab, plan: PacemakerRingPlan): Promise<PacemakerRing> {
-  const ring = ringOn(lab);
-  const { one, two, say } = ring;
-  await Promise.all([startPacemakerSite('site1', [one]), startPacemakerSite('site2', [two])]);
-  const install = join(import.meta.dirname, '..', '..', 'lab', 'packaged-booth.bash');
-  for (const host of lab.hosts) {
-    await say(host, 'bash', install, distDirectory);
-    await host.writeConfiguration('booth.conf', ringOf(plan));
-    await host.writeConfiguration('booth.local.conf', `state-dir = ${host.folder}/state\n`);
-  }
-  for (const host of [one, two]) {
-    const text = `<configuration>${printGroup(groupOf(host))}</configuration>`;
-    await say(host, 'cibadmin', '-M', '-o', 'configuration', '-X', text);
-  }
-  return ring;
-}
-
-const ringOf = ({ acquireAfterSeconds, ...timings }: PacemakerRingPlan): string => {
-  const text = printRing({
-    sites: ['10.77.2.1', '10.77.2.2'],
-    arbitrators: ['10.77.2.3'],
-    tickets: [],
-    timings: { timeoutSeconds: 1, retries: 3, ...timings },
-    authfile: null,
-  });
-  return `${text}ticket = "${TICKET}"\n  acquire-after = ${String(acquireAfterSeconds)}\n`;
+/** The ticket of the tests that need only one, without its lease. */
+export const soleTicket = {
+  name: 'T',
+  resources: ['first', 'second'],
+  operations: { interval: '2s', timeout: '20s' },
 };
 
-const ledgerOf = (host: Host): string => join(host.folder, 'ledger.log');
-
-const groupOf = (host: Host) => ({
-  ticket: TICKET,
-  resources,
-  folder: host.folder,
-  ledger: ledgerOf(host),
-  stopMs: 0,
-});
-
-function linesOf(host: Host): readonly LedgerLine[] {
-  try {
-    return readLedger(readFileSync(ledgerOf(host), 'utf8'));
-  } catch {
-    return [];
-  }
+export interface PacemakerRing extends BoothRing {
+  readonly one: RingSite;
+  readonly two: RingSite;
+  readonly arbitrator: Host;
+  /** All runs of the resources under a ticket, at one site or at both. */
+  runs(ticket: TiedTicket, site?: RingSite): Promise<readonly ResourceRun[]>;
+  /** Returns the node on which the whole group runs. */
+  untilRunning(site: RingSite, ticket: TiedTicket): Promise<Host>;
+  untilStopped(site: RingSite, ticket: TiedTicket): Promise<unknown>;
+  /** No resource has ever run on two hosts at once. */
+  expectApart(ticket: TiedTicket): Promise<void>;
 }
 
-function ringOn(lab: Lab): PacemakerRing {
-  return {
-    one: lab.host('alpha'),
-    two: lab.host('beta'),
-    arbitrator: lab.host('gamma'),
-    say: async (host, program, ...args) => {
-      const { code, stdout, stderr } = await host.exec(program, args, { timeoutMs: 60_000 });
-      expect(code, `${program} ${args.join(' ')}: ${stderr}${stdout}`).toBe(0);
-      return stdout;
-    },
-    untilRunning: (host) =>
-      waitUntil(
-        `the group at ${host.name} to run`,
-        () => {
-          const started = linesOf(host).filter(
-            ({ action, edge }) => `${action} ${edge}` === 'start end',
-          );
-          return resources.every((name) => started.some(({ resource }) => resource === name));
-        },
-        WAIT,
-      ),
-    runs: (host) => runsOf({ site: host.name, ledger: linesOf(host), stored: [], life: [] }),
+export const WAIT = { timeoutMs: 120_000, everyMs: 250 };
+/** Each host has its own. */
+const PLACE = '/run/resource-agents';
+const secondNodes = [
+  { name: 'site1b', address: '10.77.0.11' },
+  { name: 'site2b', address: '10.77.0.12' },
+];
+
+/**
+ * The clusters run, but no daemon of the ring. A site of one node has the address of that node, and a site of two nodes has
+ * another one. The error of a failed test shows what the clusters and the daemons did.
+ */
+export function onPacemakerRing(
+  tickets: readonly TiedTicket[],
+  test: (ring: PacemakerRing) => Promise<void>,
+  nodesPerSite: 1 | 2 = 1,
+): Promise<void> {
+  const sites =
+    nodesPerSite === 1 ? [addressOf.site1, addressOf.site2] : ['10.77.0.101', '10.77.0.102'];
+  const hosts = [...standardHosts, ...(nodesPerSite === 1 ? [] : secondNodes)].map((host) =>
+    host.name === 'arbitrator' ? host : { ...host, boot: withBooth },
+  );
+  return onBoothRing({ hosts, sites, lines: tickets.flatMap(linesOf) }, async (ring) => {
+    const { lab } = ring;
+    for (const host of lab.hosts)
+      await host.writeConfiguration('booth.local.conf', `state-dir = ${stateDirectoryOf(host)}\n`);
+    const starts = ['site1', 'site2'].map(async (name, index) => {
+      const nodes = lab.hosts.filter((host) => host.name.startsWith(name));
+      const site = await startPacemakerSite(name, nodes);
+      await lab.say(name, 'cibadmin --modify --xml-pipe', configurationOf(tickets));
+      return { ...site, address: sites[index] };
+    });
+    const [one, two] = await Promise.all(starts);
+    await test(withLedgers(ring, one, two)).catch(async (error: unknown) => {
+      const evidence = await Promise.all(lab.hosts.map(evidenceAt));
+      throw new Error([String(error), ...evidence].join('\n'), { cause: error });
+    });
+  });
+}
+
+/** Installs geobooth at sites of one node and at the arbitrator, and starts its daemons beside the clusters. */
+export async function startDaemons({ lab, tickets }: PacemakerRing): Promise<void> {
+  for (const host of lab.hosts) {
+    await installGeobooth(host);
+    await host.say('booth daemon');
+  }
+  const isReady = () => lab.hosts.every((host) => isVoting(logOf(host), tickets));
+  await waitUntil('all members to vote', isReady, WAIT);
+}
+
+export const killDaemon = (host: Host): Promise<string> =>
+  host.say(`kill -KILL $(booth status | grep -oP 'booth_pid=\\K\\d+')`);
+
+const textOf = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
+
+/** It is empty if no daemon has run in the background there. */
+export const logOf = (host: Host): string => textOf(join(stateDirectoryOf(host), 'daemon.log'));
+
+const linesOf = ({ name, acquireAfterSeconds, ...lease }: TiedTicket): string[] => [
+  `ticket = "${name}"`,
+  ...timingLines({ timeoutSeconds: 1, retries: 3, renewalSeconds: 5, ...lease }),
+  `acquire-after = ${acquireAfterSeconds}`,
+];
+
+function groupOf({ name, resources, operations, stopSeconds = 0 }: TiedTicket): string {
+  const parameters = { ledger: `${PLACE}/ledger.log`, stop_seconds: String(stopSeconds) };
+  const times = operations ?? { interval: '10s', timeout: '60s' };
+  const members = resources.map((id) =>
+    printPrimitive(id, 'test:ledger', { ...parameters, state: `${PLACE}/${id}.state` }, times),
+  );
+  return `<group id="under-${name}">${members.join('')}</group>`;
+}
+
+const tieOf = ({ name, lossPolicy = 'stop' }: TiedTicket): string =>
+  `<rsc_ticket id="tie-${name}" ticket="${name}" rsc="under-${name}" loss-policy="${lossPolicy}"/>`;
+
+/** Without stickiness, Pacemaker would move resources back to balance its nodes. */
+const configurationOf = (tickets: readonly TiedTicket[]): string => `<configuration>
+<resources>${tickets.map(groupOf).join('')}</resources><constraints>${tickets.map(tieOf).join('')}</constraints>
+<rsc_defaults><meta_attributes id="defaults"><nvpair id="stay" name="resource-stickiness" value="100"/></meta_attributes></rsc_defaults>
+</configuration>`;
+
+/** A power cut ends what runs, and only the switch records that. */
+async function runsAt(host: Host): Promise<readonly ResourceRun[]> {
+  const ledger = readLedger(textOf(host.pathOf(`${PLACE}/ledger.log`)));
+  const changes = await powerChanges(host);
+  return changes.flatMap(({ atMs, power }, index) => {
+    if (power === 'off') return [];
+    const cutAtMs = changes[index + 1]?.atMs ?? Infinity;
+    const lines = ledger.filter((line) => line.atMs >= atMs && line.atMs < cutAtMs);
+    const runs = runsOf({ site: host.name, ledger: lines, stored: [], life: [] });
+    return runs.map((run) => ({ ...run, toMs: Math.min(run.toMs, cutAtMs) }));
+  });
+}
+
+function withLedgers(ring: BoothRing, one: RingSite, two: RingSite): PacemakerRing {
+  const runs: PacemakerRing['runs'] = async ({ resources }, site) => {
+    const all = await Promise.all((site?.nodes ?? [...one.nodes, ...two.nodes]).map(runsAt));
+    return all.flat().filter(({ resource }) => resources.includes(resource));
   };
+  /** The node of each resource that runs. */
+  const placesAt = async (site: RingSite, ticket: TiedTicket): Promise<string[]> =>
+    (await runs(ticket, site)).filter(({ toMs }) => toMs === Infinity).map((run) => run.site);
+  return {
+    ...ring,
+    one,
+    two,
+    arbitrator: ring.lab.host('arbitrator'),
+    runs,
+    untilRunning: (site, ticket) => {
+      const nodeOfAll = async () => {
+        const places = await placesAt(site, ticket);
+        const isWhole = places.length === ticket.resources.length && new Set(places).size === 1;
+        return isWhole && ring.lab.host(places[0]);
+      };
+      return waitUntil(`the group of ${ticket.name} to run at ${site.name}`, nodeOfAll, WAIT);
+    },
+    untilStopped: (site, ticket) => {
+      const isStopped = async () => (await placesAt(site, ticket)).length === 0;
+      return waitUntil(`the group of ${ticket.name} to stop at ${site.name}`, isStopped, WAIT);
+    },
+    expectApart: async (ticket) => {
+      const all = await runs(ticket);
+      const overlaps = all.flatMap((here) =>
+        all
+          .filter((there) => there.site !== here.site && there.resource === here.resource)
+          .filter((there) => here.toMs > there.fromMs && there.toMs > here.fromMs),
+      );
+      expect(overlaps).toEqual([]);
+    },
+  };
+}
+
+async function evidenceAt(host: Host): Promise<string> {
+  const { stdout } = await host.run(`crm_mon -1 -r; cibadmin --query --xpath //tickets
+grep -E 'notice: .*(Result of st|terminated|Actions: )' /var/log/pacemaker/pacemaker.log | cut -c 1-160 | tail -n 40
+tail -n 40 ${stateDirectoryOf(host)}/daemon.log /run/booth/unit.log`);
+  return `== ${host.name}\n${stdout}`;
 }

@@ -1,7 +1,9 @@
 // The steps that every mixed ring runs, in order. They check only what an operator can see: exit codes, output,
 // and the ticket changes that each site sends to its cluster.
+import { crc32 } from 'node:zlib';
 import { expect } from 'vitest';
 import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
+import { addressOf, type BoothRing, hostNames, shortLease } from '../../lab/booth-ring.ts';
 import {
   changeOf,
   findHandovers,
@@ -9,33 +11,35 @@ import {
   readTicketCalls,
   ticketOf,
 } from '../../lab/cluster-shim.ts';
-import {
-  readList,
-  waitUntilServing,
-  waitUntilVoting,
-  type ProgramKind,
-} from '../../lab/members.ts';
-import { hostNames } from '../../lab/standard-ring.ts';
+import { type ProgramKind, readList } from '../../lab/members.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import {
-  expireMs,
-  grantedBy,
-  longLived,
-  memberIdOf,
+
+const siteNames = ['site1', 'site2'] as const;
+type SiteName = (typeof siteNames)[number];
+const otherSite = (site: SiteName): SiteName => (site === 'site1' ? 'site2' : 'site1');
+const clients = ['c', 'geobooth'] as const;
+const [expireMs, timeoutMs] = [shortLease.expireSeconds * 1000, shortLease.timeoutSeconds * 1000];
+/** All members know of a change long before a lease has passed. */
+const SOON = { timeoutMs: 5_000 };
+
+/** A ticket that lives for the whole scenario at a site, moves when the site is cut off, and is revoked at the end. */
+const longLived = (site: SiteName): string => `long-lived-${site}`;
+const grantedBy = (client: ProgramKind, site: SiteName): string => `${site}-by-${client}`;
+const neverGranted = 'never-granted';
+export const tickets = [
+  ...siteNames.map(longLived),
+  ...siteNames.flatMap((site) => clients.map((client) => grantedBy(client, site))),
   neverGranted,
-  otherSite,
-  siteNames,
-  timeoutMs,
-  waitForGranted,
-  waitForLeader,
-  type MixedRing,
-  type SiteName,
-} from '../mixed-ring.ts';
+];
+
+/** The `owner` of a ticket in the cluster: the CRC-32 of the binary address, without its highest bit. */
+const memberIdOf = (site: SiteName): string =>
+  String(crc32(Uint8Array.from(addressOf[site].split('.').map(Number))) & 0x7fffffff);
 
 /** One step: its name in the report and what it does. */
 export interface ScenarioStep {
   readonly title: string;
-  run(ring: MixedRing): Promise<void>;
+  run(ring: BoothRing): Promise<void>;
 }
 
 /** Longest time from the loss of a holder to the grant elsewhere: its lease, an election that waits for it, and reserve. */
@@ -54,13 +58,10 @@ interface GrantPlan {
 }
 
 /** Tickets that are granted in the second step, each at its site through its client. */
-const grantPlans = ({ mix }: MixedRing): readonly GrantPlan[] => {
-  const [firstClient = 'c'] = mix.clients;
-  return siteNames.flatMap((site) => [
-    { ticket: longLived(site), site, client: firstClient, flags: ['-C'] },
-    ...mix.clients.map((client) => ({ ticket: grantedBy(client, site), site, client })),
-  ]);
-};
+const grantPlans: readonly GrantPlan[] = siteNames.flatMap((site) => [
+  { ticket: longLived(site), site, client: 'c', flags: ['-C'] },
+  ...clients.map((client) => ({ ticket: grantedBy(client, site), site, client })),
+]);
 
 /** A moment as `booth list` prints it. Renewals move it between two questions, so only its form is compared. */
 const maskMoments = (text: string): string =>
@@ -68,11 +69,11 @@ const maskMoments = (text: string): string =>
 
 /** Runs `command` with every client; all must exit 0 and print the same, save the moments of a list. Returns one text. */
 const sameFromAllClients = async (
-  ring: MixedRing,
+  ring: BoothRing,
   command: readonly ['booth' | 'geostore', ...string[]],
 ): Promise<string> => {
   const texts: string[] = [];
-  for (const client of ring.mix.clients) {
+  for (const client of clients) {
     const { code, stdout, stderr } = await ring.run(client, 'site1', command);
     expect(code, `${client}: ${command.join(' ')}: ${stderr}`).toBe(0);
     texts.push(stdout);
@@ -85,15 +86,9 @@ const sameFromAllClients = async (
 const start: ScenarioStep = {
   title: 'starts, and every member gives both clients the same answer',
   run: async (ring) => {
-    const members = hostNames.map((name) => ring.member(name));
-    await Promise.all(members.map((member) => waitUntilServing(member)));
-    await Promise.all(
-      members.map((member) =>
-        waitUntilVoting(member, { ticketCount: ring.tickets.length, expireMs }),
-      ),
-    );
+    await ring.untilVoting();
     for (const name of hostNames) {
-      const text = await sameFromAllClients(ring, ['booth', 'list', '-s', ring.address(name)]);
+      const text = await sameFromAllClients(ring, ['booth', 'list', '-s', addressOf[name]]);
       const listed = readList(text);
       expect(listed.map(({ ticket }) => ticket)).toEqual(ring.tickets);
       for (const { leader, expires } of listed) {
@@ -106,17 +101,17 @@ const start: ScenarioStep = {
 
 /** What the cluster was told at the grant: a whole lease, begun no earlier than the request. */
 const expectWholeLease = async (
-  ring: MixedRing,
+  ring: BoothRing,
   { ticket, site, askedAt }: Pick<GrantPlan, 'ticket' | 'site'> & { readonly askedAt: number },
 ): Promise<void> => {
-  const calls = await readTicketCalls(ring.host(site));
+  const calls = await readTicketCalls(ring.lab.host(site));
   const call = calls.find((each) => ticketOf(each) === ticket && changeOf(each) === 'grant');
   const index = call?.args.indexOf('expires') ?? -1;
   const value = (call?.args[index + 1] ?? '').replace(/^(?:--attr-value=|-v)/, '');
   const endsAt = Number(value) * 1000;
   const roundingMs = 1_000;
   // The clock here may be the slower one: ours ends the lease so much earlier.
-  const drift = ring.mix[site] === 'geobooth' ? MAX_DRIFT : 0.01;
+  const drift = ring.member(site).kind === 'geobooth' ? MAX_DRIFT : 0.01;
   expect(endsAt, `${ticket} at ${site}: ${String(call?.args)}`).toBeGreaterThan(
     askedAt + (1 - drift) * expireMs - roundingMs,
   );
@@ -128,21 +123,21 @@ const expectWholeLease = async (
  * site is slow to answer, the commit follows as soon as it has (`Pend`).
  */
 const grantFrom = async (
-  ring: MixedRing,
+  ring: BoothRing,
   { ticket, site, client, flags = ['-w'], at }: GrantPlan & { readonly at: SiteName },
 ): Promise<{ readonly askedAt: number }> => {
   const askedAt = Date.now();
-  const command = ['booth', 'grant', ...flags, '-s', ring.address(site), ticket] as const;
+  const command = ['booth', 'grant', ...flags, '-s', addressOf[site], ticket] as const;
   const outcome = await ring.run(client, at, command);
   expect(outcome, `${client} grants ${ticket}`).toMatchObject({ code: 0, stdout: '' });
-  await waitForGranted(ring, site, ticket, { isGranted: true, timeoutMs: expireMs });
+  await ring.untilGranted(site, ticket, true, { timeoutMs: expireMs });
   return { askedAt };
 };
 
 const grant: ScenarioStep = {
   title: 'grants at either site through either client',
   run: async (ring) => {
-    for (const plan of grantPlans(ring)) {
+    for (const plan of grantPlans) {
       const { ticket, site } = plan;
       const { askedAt } = await grantFrom(ring, { ...plan, at: otherSite(site) });
       expect(await ring.attribute(site, ticket, 'owner')).toBe(memberIdOf(site));
@@ -154,12 +149,12 @@ const grant: ScenarioStep = {
 const list: ScenarioStep = {
   title: 'lists the same leaders at every member from both clients',
   run: async (ring) => {
-    for (const { ticket, site } of grantPlans(ring)) {
-      await waitForLeader(ring, ticket, ring.address(site));
+    for (const { ticket, site } of grantPlans) {
+      await ring.untilLeader(ticket, addressOf[site], SOON);
     }
     for (const name of hostNames) {
       const askedAt = Date.now();
-      const text = await sameFromAllClients(ring, ['booth', 'list', '-s', ring.address(name)]);
+      const text = await sameFromAllClients(ring, ['booth', 'list', '-s', addressOf[name]]);
       for (const { ticket, expires, leader } of readList(text)) {
         if (ticket === neverGranted) {
           expect(['none', 'NONE']).toContain(leader);
@@ -179,15 +174,15 @@ const peerBlock =
   /^(site {9}|arbitrator {3})(\S+), last recv: \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\n\tSent pkts:\d+ error:0 resends:\d+\n\tRecv pkts:[1-9]\d* error:0 authfail:0 invalid:0\n\n/gm;
 
 /** Every member has heard of both others, and has refused nothing they sent. */
-const expectCleanPeers = async (ring: MixedRing): Promise<void> => {
+const expectCleanPeers = async (ring: BoothRing): Promise<void> => {
   for (const name of hostNames) {
-    for (const client of ring.mix.clients) {
-      const command = ['booth', 'peers', '-s', ring.address(name)] as const;
+    for (const client of clients) {
+      const command = ['booth', 'peers', '-s', addressOf[name]] as const;
       const { code, stdout } = await ring.run(client, name, command);
       expect(code).toBe(0);
       expect(stdout.replaceAll(peerBlock, ''), `${name} through ${client}`).toBe('');
       const seen = [...stdout.matchAll(peerBlock)].map((block) => block[2]);
-      const others = hostNames.filter((other) => other !== name).map(ring.address);
+      const others = hostNames.filter((other) => other !== name).map((one) => addressOf[one]);
       expect(seen.sort()).toEqual(others.sort());
     }
   }
@@ -203,9 +198,9 @@ const overgrant: ScenarioStep = {
   run: async (ring) => {
     for (const site of siteNames) {
       const ticket = longLived(site);
-      for (const client of ring.mix.clients) {
+      for (const client of clients) {
         for (const at of siteNames) {
-          const command = ['booth', 'grant', '-w', '-s', ring.address(at), ticket] as const;
+          const command = ['booth', 'grant', '-w', '-s', addressOf[at], ticket] as const;
           const { code } = await ring.run(client, at, command);
           expect(code, `${client} grants ${ticket} again, at ${at}`).toBe(1);
         }
@@ -213,8 +208,8 @@ const overgrant: ScenarioStep = {
       expect(await ring.isGranted(site, ticket)).toBe(true);
       expect(await ring.isGranted(otherSite(site), ticket)).toBe(false);
     }
-    for (const { ticket, site } of grantPlans(ring)) {
-      await waitForLeader(ring, ticket, ring.address(site));
+    for (const { ticket, site } of grantPlans) {
+      await ring.untilLeader(ticket, addressOf[site], SOON);
     }
   },
 };
@@ -224,8 +219,8 @@ const geostore: ScenarioStep = {
   run: async (ring) => {
     const ticket = longLived('site1');
     for (const site of siteNames) {
-      const place = ['-s', ring.address(site), '-t', ticket] as const;
-      for (const client of ring.mix.clients) {
+      const place = ['-s', addressOf[site], '-t', ticket] as const;
+      for (const client of clients) {
         const name = `colour-${client}`;
         const value = `green at ${site}, it's <${client}>`.replace("'", '');
         const set = await ring.run(client, 'site1', ['geostore', 'set', ...place, name, value]);
@@ -237,9 +232,9 @@ const geostore: ScenarioStep = {
       const listed = await sameFromAllClients(ring, ['geostore', 'list', ...place]);
       const names = listed.split('\n').flatMap((line) => line.split(' ').slice(0, 1));
       expect(names.filter((name) => name !== '').sort()).toEqual(
-        ring.mix.clients.map((client) => `colour-${client}`).sort(),
+        clients.map((client) => `colour-${client}`).sort(),
       );
-      for (const client of ring.mix.clients) {
+      for (const client of clients) {
         const name = `colour-${client}`;
         const remove = await ring.run(client, 'site1', ['geostore', 'delete', ...place, name]);
         expect(remove, `${client} deletes at ${site}`).toMatchObject({ code: 0, stdout: '' });
@@ -251,23 +246,21 @@ const geostore: ScenarioStep = {
   },
 };
 
-const expectRevoked = async (ring: MixedRing, ticket: string): Promise<void> => {
+const expectRevoked = async (ring: BoothRing, ticket: string): Promise<void> => {
   await Promise.all(
-    siteNames.map((site) =>
-      waitForGranted(ring, site, ticket, { isGranted: false, timeoutMs: 3_000 }),
-    ),
+    siteNames.map((site) => ring.untilGranted(site, ticket, false, { timeoutMs: 3_000 })),
   );
-  await waitForLeader(ring, ticket, 'none');
+  await ring.untilLeader(ticket, 'none', SOON);
 };
 
 const redirect: ScenarioStep = {
   title: 'redirects a revoke from either client to the holder',
   run: async (ring) => {
     for (const site of siteNames) {
-      for (const client of ring.mix.clients) {
+      for (const client of clients) {
         const ticket = grantedBy(client, site);
         const wrong = otherSite(site);
-        const command = ['booth', 'revoke', '-w', '-s', ring.address(wrong), ticket] as const;
+        const command = ['booth', 'revoke', '-w', '-s', addressOf[wrong], ticket] as const;
         const outcome = await ring.run(client, wrong, command);
         expect(outcome, `${client} revokes ${ticket} at ${wrong}`).toMatchObject({
           code: 0,
@@ -287,14 +280,14 @@ const regrant: ScenarioStep = {
   run: async (ring) => {
     for (const site of siteNames) {
       const target = otherSite(site);
-      for (const client of ring.mix.clients) {
+      for (const client of clients) {
         const ticket = grantedBy(client, site);
         const before = Number(await ring.attribute(site, ticket, 'term'));
         await grantFrom(ring, { ticket, site: target, client, flags: ['-F', '-w'], at: target });
         expect(await ring.isGranted(site, ticket)).toBe(false);
         expect(Number(await ring.attribute(target, ticket, 'term'))).toBeGreaterThan(before);
-        await waitForLeader(ring, ticket, ring.address(target));
-        const revoke = ['booth', 'revoke', '-s', ring.address(target), ticket] as const;
+        await ring.untilLeader(ticket, addressOf[target], SOON);
+        const revoke = ['booth', 'revoke', '-s', addressOf[target], ticket] as const;
         expect((await ring.run(client, target, revoke)).code).toBe(0);
         await expectRevoked(ring, ticket);
       }
@@ -303,7 +296,7 @@ const regrant: ScenarioStep = {
 };
 
 /** The end of the lease as the site tells it, milliseconds since the epoch. */
-const leaseEnd = async (ring: MixedRing, site: SiteName, name: string): Promise<number> => {
+const leaseEnd = async (ring: BoothRing, site: SiteName, name: string): Promise<number> => {
   const found = (await ring.list(site)).find(({ ticket }) => ticket === name);
   return new Date(found?.expires ?? NaN).getTime();
 };
@@ -319,7 +312,7 @@ const renew: ScenarioStep = {
         for (const site of siteNames) {
           for (const at of hostNames) {
             const found = (await ring.list(at)).find(({ ticket }) => ticket === longLived(site));
-            if (found?.leader !== ring.address(site)) return { lostBy: `${site} at ${at}` };
+            if (found?.leader !== addressOf[site]) return { lostBy: `${site} at ${at}` };
           }
         }
         const ends = await Promise.all(
@@ -332,13 +325,13 @@ const renew: ScenarioStep = {
       expect(lostBy).toBeNull();
     });
     for (const site of siteNames) {
-      const calls = await readTicketCalls(ring.host(site));
+      const calls = await readTicketCalls(ring.lab.host(site));
       const during = calls.filter(
         (call) => ticketOf(call) === longLived(site) && call.beganAt >= beganAt,
       );
       expect(during.filter(({ args }) => args.includes('-r'))).toEqual([]);
       // Where there is only crm_ticket, a renewal of geobooth writes nothing.
-      if (ring.mix[site] === 'geobooth') expect(during).toEqual([]);
+      if (ring.member(site).kind === 'geobooth') expect(during).toEqual([]);
       else expect(during.length).toBeGreaterThanOrEqual(2 * leases - 2);
     }
   },
@@ -349,10 +342,12 @@ const restart: ScenarioStep = {
   run: async (ring) => {
     for (const name of hostNames) {
       const crashedAt = Date.now();
-      await waitUntilServing(await ring.crashAndRestart(name));
+      const { kind, process } = ring.member(name);
+      await process.kill();
+      await ring.start({ [name]: kind });
       for (const site of siteNames) {
         const ticket = longLived(site);
-        await waitForLeader(ring, ticket, ring.address(site), { timeoutMs: expireMs });
+        await ring.untilLeader(ticket, addressOf[site], { timeoutMs: expireMs });
         await waitUntil(
           `${ticket} to be renewed at ${site} after the crash of ${name}`,
           async () => {
@@ -382,16 +377,16 @@ const failover = (from: SiteName): ScenarioStep => {
       await ring.lab.network.cutOff(from);
       await Promise.all(
         moving.flatMap((ticket) => [
-          waitForGranted(ring, to, ticket, { isGranted: true, timeoutMs: failoverLimitMs }),
-          waitForGranted(ring, from, ticket, { isGranted: false, timeoutMs: ownLossLimitMs }),
+          ring.untilGranted(to, ticket, true, { timeoutMs: failoverLimitMs }),
+          ring.untilGranted(from, ticket, false, { timeoutMs: ownLossLimitMs }),
         ]),
       );
       for (const ticket of moving) {
-        await waitForLeader(ring, ticket, ring.address(to), { at: [to, 'arbitrator'] });
+        await ring.untilLeader(ticket, addressOf[to], { ...SOON, at: [to, 'arbitrator'] });
       }
       await ring.lab.network.heal();
       for (const ticket of moving) {
-        await waitForLeader(ring, ticket, ring.address(to), { timeoutMs: expireMs });
+        await ring.untilLeader(ticket, addressOf[to], { timeoutMs: expireMs });
         expect(await ring.isGranted(from, ticket)).toBe(false);
       }
     },
@@ -402,17 +397,13 @@ const failover = (from: SiteName): ScenarioStep => {
  * Two C sites that have just come together again may refer the client to each other for a while;
  * where a site is geobooth's, the first word counts.
  */
-const revokeAfterFailovers = async (
-  ring: MixedRing,
-  client: ProgramKind,
-  ticket: string,
-): Promise<void> => {
-  const command = ['booth', 'revoke', '-w', '-s', ring.address('site2'), ticket] as const;
-  const isSure = siteNames.some((site) => ring.mix[site] === 'geobooth');
+const revokeAfterFailovers = async (ring: BoothRing, ticket: string): Promise<void> => {
+  const command = ['booth', 'revoke', '-w', '-s', addressOf.site2, ticket] as const;
+  const isSure = siteNames.some((site) => ring.member(site).kind === 'geobooth');
   await waitUntil(
-    `${client} to revoke ${ticket}`,
+    `the revoke of ${ticket}`,
     async () => {
-      const { code, stderr } = await ring.run(client, 'site1', command);
+      const { code, stderr } = await ring.run('geobooth', 'site1', command);
       if (code !== 0) throw new Error(stderr);
       return true;
     },
@@ -423,9 +414,8 @@ const revokeAfterFailovers = async (
 const revoke: ScenarioStep = {
   title: 'revokes the tickets after the failovers, and no site acquires them again',
   run: async (ring) => {
-    const [client = 'c'] = [...ring.mix.clients].reverse();
     for (const ticket of siteNames.map(longLived)) {
-      await revokeAfterFailovers(ring, client, ticket);
+      await revokeAfterFailovers(ring, ticket);
       await expectRevoked(ring, ticket);
     }
     for (const name of hostNames) {
@@ -449,7 +439,7 @@ const exclusive: ScenarioStep = {
     const sites = await Promise.all(
       siteNames.map(async (site) => ({
         site,
-        spans: grantedSpans(await readTicketCalls(ring.host(site))),
+        spans: grantedSpans(await readTicketCalls(ring.lab.host(site))),
       })),
     );
     const spans = sites.flatMap((each) => each.spans);
@@ -457,13 +447,10 @@ const exclusive: ScenarioStep = {
     expect(spans.filter(({ ticket }) => ticket === neverGranted)).toEqual([]);
     const handovers = findHandovers(sites, Date.now());
     const seen = handovers.map(({ ticket, from, to, gapMs }) => {
-      const kinds = [from, to].map((name) => ring.mix[name === 'site1' ? 'site1' : 'site2']);
-      const [holder = 'c', heir = 'c'] = kinds;
+      const [holder, heir] = [from, to].map((name) => ring.member(name).kind);
       const text = `${ticket}: ${to} (${heir}) had it ${gapMs.toFixed(0)} ms after ${from} (${holder}) had not`;
       return { text, gapMs, allowedMs: allowedOverlapMs(holder) };
     });
-    const closest = seen.toSorted((a, b) => a.gapMs - b.gapMs).slice(0, 3);
-    console.info([ring.mix.title, ...closest.map(({ text }) => text)].join('\n  '));
     for (const { text, gapMs, allowedMs } of seen) {
       expect(gapMs, text).toBeGreaterThanOrEqual(-allowedMs);
     }
@@ -482,7 +469,9 @@ const olderPacket = /WARN: (\S+): packet timestamp older than previous one/;
 const complaints: ScenarioStep = {
   title: 'caused no unexpected errors in the logs of the C daemons',
   run: (ring) => {
-    const ours = hostNames.filter((name) => ring.mix[name] === 'geobooth').map(ring.address);
+    const ours = hostNames
+      .filter((name) => ring.member(name).kind === 'geobooth')
+      .map((one) => addressOf[one]);
     for (const member of hostNames.map(ring.member).filter(({ kind }) => kind === 'c')) {
       const lines = member.log().split('\n');
       expect(lines.some((line) => line.includes('daemon started'))).toBe(true);
