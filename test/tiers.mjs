@@ -48,7 +48,7 @@ export const tiers = {
     soak: { folder: 'test/processes/soak', workers: 1 },
     pictures: { folder: 'test/processes/pictures', workers: 1 },
     interop: { folder: 'test/interop', workers: 3 },
-    rings: { folder: 'test/interop/rings', workers: 1 },
+    rings: { folder: 'test/interop/rings', workers: 1, maxConcurrency: 6 },
     chapter: { folder: 'test/interop/chapter', workers: 3 },
     apply: { folder: 'test/interop/apply', workers: 2 },
     edits: { folder: 'test/interop/edits', workers: 1 },
@@ -62,7 +62,11 @@ export const tiers = {
     production: { folder: 'test/interop/production', workers: 1 },
     witness: { folder: 'test/interop/witness', workers: 2 },
     packages: { folder: 'test/packages', workers: 2 },
-    hosts: { folder: 'test/packages/hosts', workers: 2 },
+    hosts: {
+      folder: 'test/packages/hosts',
+      workers: 3,
+      globalSetup: 'test/packages/hosts/shared-folder.ts',
+    },
     machines: { folder: 'test/machines', workers: 1 },
   },
 };

@@ -1,27 +1,17 @@
 // Fresh Debian systems as hosts in one network.
-import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { readdirSync, renameSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createLab, type Lab } from '../lab/lab.ts';
 import { withSystem } from '../lab/systemd-host.ts';
 import { runOrThrow } from '../support/run-command.ts';
 
 const MINUTES = 60_000;
-const cache = resolve('node_modules/.cache/geobooth-systems');
-/** What the README expects on a site, and what any server has. */
-const installed = 'systemd,systemd-sysv,dbus,iproute2,procps,wget,resource-agents,libxml2-utils';
 
-/** A fresh system in a folder, made once; `also`: more packages, of which the first names the folder. */
-export async function systemOf(release: string, ...also: readonly string[]): Promise<string> {
-  const place = join(cache, [release, ...also.slice(0, 1)].join('-'));
-  if (existsSync(place)) return place;
-  mkdirSync(cache, { recursive: true });
-  const making = `${place}.new`;
-  const include = `--include=${[installed, ...also].join(',')}`;
-  const options = ['--variant=minbase', '--format=directory', include];
-  await runOrThrow('rm', ['-rf', making]);
-  await runOrThrow('mmdebstrap', [...options, release, making], { timeoutMs: 20 * MINUTES });
-  renameSync(making, place);
-  return place;
+/** Returns the folder of a fresh system with these packages. Tests must not change it. */
+export async function systemOf(release: string, ...packages: readonly string[]): Promise<string> {
+  const script = resolve('test/packages/system.bash');
+  const built = await runOrThrow(script, [release, ...packages], { timeoutMs: 30 * MINUTES });
+  return built.stdout.trim();
 }
 
 /** Builds a package in `work`, moves it to `given`, and returns its name there. `words`: format, architecture, options. */
@@ -37,9 +27,6 @@ export async function makePackage(
   return file;
 }
 
-export const install = (file: string): string =>
-  `DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-downgrades /srv/${file}`;
-
 export interface SystemPlan {
   readonly address: string;
   readonly system: () => Promise<string>;
@@ -51,8 +38,6 @@ export async function freshHosts<Name extends string>(
   given: string,
 ): Promise<Lab<Name>> {
   const names = Object.keys(plans) as Name[];
-  // One after the other, because two hosts may need the same system.
-  for (const name of names) await plans[name].system();
   const planOf = (name: Name) => ({
     name,
     ...plans[name],

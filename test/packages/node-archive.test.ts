@@ -20,7 +20,8 @@ beforeAll(async () => {
 afterAll(() => folder.remove());
 
 test('the package has the architecture, the program and the licence of the archive', async () => {
-  const words = ['deb', '--quick', `--node-archive=${inFolder(`${NAME}.tar.gz`)}`];
+  // No other test compresses a package, which takes a minute with a real Node.
+  const words = ['deb', `--node-archive=${inFolder(`${NAME}.tar.gz`)}`];
   const file = await makePackage({ work: inFolder('work'), given: folder.path }, words);
   expect(file).toMatch(/_arm64\.deb$/);
   await runOrThrow('dpkg-deb', ['--extract', inFolder(file), inFolder('tree')]);
@@ -29,7 +30,7 @@ test('the package has the architecture, the program and the licence of the archi
   const found = await runCommand('find', [inFolder('tree'), ...search]);
   expect(found.stdout).toContain('the program from the archive');
   expect(found.stdout).toContain('the licence from the archive');
-}, 120_000);
+});
 
 test.each([
   ['node-v18.20.0-linux-x64.tar.xz', [], 'is not an archive of Node 20 or newer'],

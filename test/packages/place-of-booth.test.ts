@@ -1,52 +1,31 @@
 // The package takes the place of Debian's booth, and what calls booth goes on working: dpkg does it here, on a copy of
 // this machine's folders that only this host sees.
-import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createLab, type Lab } from '../lab/lab.ts';
-import { withClusterShim } from '../lab/plain-host.ts';
+import { withBooth } from '../lab/plain-host.ts';
 import { describeWith } from '../support/requirements.ts';
-import { runOrThrow } from '../support/run-command.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { makePackage } from './hosts.ts';
 
 const needs = [
   ...(['linux', 'root', 'namespaces', 'geobooth-build'] as const),
   ...(['debian-booth', 'booth-agents', 'pcs', 'man'] as const),
 ] as const;
-/** The build downloads Node. */
-const BUILD_MS = 300_000;
-const copies = `for folder in /usr /etc /var; do
-  mkdir -p /run/copy$folder && mount -t tmpfs tmpfs /run/copy$folder && cd /run/copy$folder && mkdir files work
-  mount -t overlay overlay -o lowerdir=$folder,upperdir=files,workdir=work $folder
-done`;
 
 describeWith(needs, 'the package on a host with booth', () => {
   let folder: TemporaryDirectory;
   let lab: Lab;
-  const say = async (line: string): Promise<string> => {
-    const { code, stdout, stderr } = await lab.host('alpha').exec('bash', ['-c', line]);
-    expect(code, `${line}: ${stdout}${stderr}`).toBe(0);
-    return stdout;
-  };
+  const say = (line: string): Promise<string> => lab.say('alpha', line);
 
   beforeAll(async () => {
     folder = await makeTemporaryDirectory('package');
-    const env = { GEOBOOTH_PACKAGES: join(folder.path, 'packages') };
-    mkdirSync(env.GEOBOOTH_PACKAGES);
     const arch = process.arch === 'x64' ? 'amd64' : 'arm64';
-    await runOrThrow(
-      process.execPath,
-      ['core/packaging/package/build.mjs', '--quick', 'deb', arch],
-      { env, timeoutMs: BUILD_MS },
-    );
-    lab = await createLab({
-      boot: withClusterShim,
-      hosts: [{ name: 'alpha', address: '192.0.2.1' }],
-    });
-    await say(copies);
-    const name = readdirSync(env.GEOBOOTH_PACKAGES).find((each) => each.endsWith('.deb')) ?? '';
-    await say(`dpkg --install ${join(env.GEOBOOTH_PACKAGES, name)}`);
-  }, 2 * BUILD_MS);
+    const places = { work: join(folder.path, 'work'), given: folder.path };
+    const file = await makePackage(places, ['deb', arch, '--quick']);
+    lab = await createLab({ boot: withBooth, hosts: [{ name: 'alpha', address: '192.0.2.1' }] });
+    await say(`dpkg --install ${join(folder.path, file)}`);
+  });
   afterAll(async () => {
     await lab.dispose();
     await folder.remove();
@@ -56,7 +35,7 @@ describeWith(needs, 'the package on a host with booth', () => {
     const status =
       "dpkg-query -W -f '${Package} ${db:Status-Status}\\n' booth booth-pacemaker geobooth";
     expect(await say(status)).toBe(
-      'booth config-files\nbooth-pacemaker installed\ngeobooth installed\n',
+      'booth config-files\nbooth-pacemaker installed\ngeobooth installed',
     );
     expect(await say('dpkg --audit')).toBe('');
   });
@@ -66,7 +45,7 @@ describeWith(needs, 'the package on a host with booth', () => {
       expect(await say(`env -i /usr/sbin/${program} --version`)).toContain('(geobooth)');
     await say('env -i /usr/sbin/booth-keygen /run/key');
     expect(await say('head -n 1 /usr/sbin/boothd')).toBe(
-      '#!/usr/libexec/geobooth/node --max-semi-space-size=1\n',
+      '#!/usr/libexec/geobooth/node --max-semi-space-size=1',
     );
   });
 

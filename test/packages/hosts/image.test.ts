@@ -2,44 +2,45 @@
  * Unpacks the arbitrator's image with skopeo and umoci, and runs it under chroot in a ring with two real sites. No
  * container engine is used.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { timings } from '../../interop/mixed-ring.ts';
-import { createLab, type Lab } from '../../lab/lab.ts';
-import { runClient, startMember, waitUntilVoting } from '../../lab/members.ts';
-import { withClusterShim } from '../../lab/plain-host.ts';
-import { addressOf, configureRing, memberPlan, standardHosts } from '../../lab/standard-ring.ts';
+import { addressOf, type BoothRing, createBoothRing, ticketLines } from '../../lab/booth-ring.ts';
 import { runOrThrow } from '../../support/run-command.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { packageAt } from './packages.ts';
 
-const LONG = { timeoutMs: 60_000, everyMs: 250 };
+const LONG = { timeoutMs: 60_000, everyMs: 1000 };
 let folder: TemporaryDirectory;
-let lab: Lab;
+let ring: BoothRing;
 let config: { User: string; Entrypoint: string[]; Cmd: string[]; Healthcheck: { Test: string[] } };
 const path = (...names: readonly string[]): string => join(folder.path, ...names);
 
 beforeAll(async () => {
   folder = await makeTemporaryDirectory('image');
-  const env = { GEOBOOTH_PACKAGES: path('out') };
-  const build = ['core/packaging/package/build.mjs', 'image', 'amd64', '--quick'];
-  await runOrThrow(process.execPath, build, { env, timeoutMs: 1_200_000 });
-  const file = readdirSync(path('out')).find((name) => name.endsWith('.tar')) ?? '';
-  const [archive, layout] = [`docker-archive:${path('out', file)}`, `${path('oci')}:latest`];
+  const file = await packageAt('image.tar');
+  const [archive, layout] = [`docker-archive:${file}`, `${path('oci')}:latest`];
   const slow = { timeoutMs: 300_000 };
-  await runOrThrow('skopeo', ['copy', archive, `oci:${layout}`], slow);
+  await runOrThrow(
+    'skopeo',
+    ['copy', '--dest-oci-accept-uncompressed-layers', archive, `oci:${layout}`],
+    slow,
+  );
   await runOrThrow('umoci', ['unpack', '--image', layout, path('bundle')], slow);
-  await runOrThrow('tar', ['xf', path('out', file), '-C', folder.path, 'config.json']);
+  await runOrThrow('tar', ['xf', file, '-C', folder.path, 'config.json']);
   ({ config } = JSON.parse(readFileSync(path('config.json'), 'utf8')));
-  lab = await createLab({ boot: withClusterShim, hosts: standardHosts });
-  await configureRing(lab, { tickets: ['first'], timings }, 'the key of the ring\n');
-}, 1_800_000);
+  const lease = { expireSeconds: 18, timeoutSeconds: 2, retries: 3 };
+  ring = await createBoothRing({
+    lines: ticketLines(['first'], lease),
+    key: 'the key of the ring\n',
+  });
+});
 afterAll(async () => {
-  await lab.dispose();
+  await ring.lab.dispose();
   await folder.remove();
 });
 
@@ -56,7 +57,7 @@ for own in etc/booth var/lib/geobooth; do mount --bind $own $own; done
 mount -o remount,bind,ro .`;
 
 test('the arbitrator image votes without privileges, reports its health, and keeps its journal', async () => {
-  const host = lab.host('arbitrator');
+  const host = ring.lab.host('arbitrator');
   const mounted = await host.exec('bash', ['-c', MOUNTS, '-', path('bundle', 'rootfs')]);
   expect(mounted.code, mounted.stderr).toBe(0);
   const copy = /command: \[(.*)\]/.exec(
@@ -80,14 +81,10 @@ test('the arbitrator image votes without privileges, reports its health, and kee
   );
   expect(readFileSync(`/proc/${String(arbitrator.pid)}/status`, 'utf8')).toMatch(/^Uid:\s+9929\s/m);
 
-  const [one, two] = await Promise.all([
-    startMember(memberPlan(lab, 'site1', 'geobooth')),
-    startMember(memberPlan(lab, 'site2', 'geobooth')),
-  ]);
-  for (const site of [one, two]) await waitUntilVoting(site, { ticketCount: 1, expireMs: 30_000 });
-  expect(await runClient('geobooth', one.host, ['booth', 'grant', '-w', 'first'])).toMatchObject({
-    code: 0,
-  });
+  await ring.start({ site1: 'geobooth', site2: 'geobooth' });
+  await ring.untilVoting();
+  const granted = await ring.run('geobooth', 'site1', ['booth', 'grant', '-w', 'first']);
+  expect(granted.code, granted.stderr).toBe(0);
   arbitrator.signal('SIGTERM');
   expect(await arbitrator.ended).toMatchObject({ code: 0 });
 
@@ -95,11 +92,6 @@ test('the arbitrator image votes without privileges, reports its health, and kee
   const again = await start(['--rings', '/etc/booth']);
   await waitUntil('it to be healthy again', async () => (await health()) === 0, LONG);
   expect(again.output()).not.toContain('journal-new');
-  await one.process.kill();
-  const list = () => runClient('geobooth', two.host, ['booth', 'list']);
-  await waitUntil(
-    'the failover',
-    async () => (await list()).stdout.includes(`leader: ${addressOf.site2}`),
-    LONG,
-  );
+  await ring.member('site1').process.kill();
+  await ring.untilLeader('first', addressOf.site2, { at: ['site2'] });
 });

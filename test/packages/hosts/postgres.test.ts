@@ -1,59 +1,31 @@
 /** The packaged `geo postgres` takes Debian's server over from a real systemd, and hands it back. */
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Lab } from '../../lab/lab.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
-import { waitUntil } from '../../support/wait-until.ts';
-import { freshHosts, install, makePackage, systemOf } from '../hosts.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { writeRing } from '../../lab/booth-ring.ts';
+import { systemOf } from '../hosts.ts';
+import { hostsWith, install, until } from './packages.ts';
 
-const STORY_MS = 1_200_000;
-const ADDRESS = '192.168.11.100';
 const UNIT = 'postgresql@15-main';
-
-let folder: TemporaryDirectory;
-let hosts: Lab<'alpha'>;
-const say = (line: string): Promise<string> => hosts.host('alpha').say(line);
-const write = (): Promise<string> =>
-  waitUntil(
-    'a write',
-    () => say("cd /; runuser -u postgres -- psql -Atc 'create temp table t ()'"),
-    { timeoutMs: 120_000, everyMs: 500 },
-  );
-const unitState = async (): Promise<string> =>
-  (await hosts.host('alpha').run(`systemctl is-active ${UNIT}`)).stdout.trim();
+const lab = await hostsWith(['today.deb'], {
+  alpha: { address: '192.168.11.100', system: () => systemOf('bookworm', 'postgresql') },
+});
+const host = lab.host('alpha');
+const { say } = host;
+const write = () => until(host, "cd /; runuser -u postgres -- psql -Atc 'create temp table t ()'");
+const unitState = () => say(`systemctl is-active ${UNIT} || :`);
 
 beforeAll(async () => {
-  folder = await makeTemporaryDirectory('postgres');
-  const given = join(folder.path, 'given');
-  mkdirSync(given);
-  const file = await makePackage({ work: join(folder.path, 'work'), given }, [
-    'deb',
-    'amd64',
-    '--quick',
-  ]);
-  const alpha = { address: ADDRESS, system: () => systemOf('bookworm', 'postgresql') };
-  hosts = await freshHosts({ alpha }, given);
-  await say(install(file));
-  await say(
-    `printf 'site = ${ADDRESS}\\nticket = db\\nexpire = 20\\ntimeout = 1\\nretries = 3\\n' >/etc/booth/booth.conf`,
-  );
+  await say(install('today.deb'));
+  const lines = ['ticket = db', 'expire = 20', 'timeout = 1', 'retries = 3'];
+  await writeRing(lab, { sites: [host.address], arbitrators: [], lines });
   await say('geo booth enable && geo booth start');
   await write();
-}, STORY_MS);
-afterAll(async () => {
-  await hosts.dispose();
-  await folder.remove();
-}, STORY_MS);
+});
 
 test('systemd can no longer start the server, not even after a reboot', async () => {
   await say('geo postgres primary db');
-  expect((await hosts.host('alpha').run(`systemctl start ${UNIT}`)).code).not.toBe(0);
-  await hosts.cutPower('alpha');
-  await hosts.restorePower('alpha');
+  expect((await host.run(`systemctl start ${UNIT}`)).code).not.toBe(0);
+  await host.cutPower();
+  await host.restorePower();
   await write();
   expect(await unitState()).toBe('inactive');
   expect(await say('geo resource status')).toContain('Promoted');
@@ -71,5 +43,5 @@ test('systemd runs the server again after geo postgres release', async () => {
   await say('geo postgres release db');
   await write();
   expect(await unitState()).toBe('active');
-  expect(await say('tail -n 1 /etc/postgresql/15/main/start.conf')).toBe('auto\n');
+  expect(await say('tail -n 1 /etc/postgresql/15/main/start.conf')).toBe('auto');
 });

@@ -2,19 +2,11 @@
  * Uses dnf to replace stand-ins for Fedora's booth packages with the RPM while booth's daemons run, then rolls
  * back.
  */
-import { cpSync, mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Host } from '../../lab/host.ts';
-import type { Lab } from '../../lab/lab.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { readFileSync } from 'node:fs';
+import { beforeAll, expect, test } from 'vitest';
 import { waitUntil } from '../../support/wait-until.ts';
-import { makePackage, systemOf, freshHosts } from '../hosts.ts';
+import { debian13WithPacemaker, hostsWith } from './packages.ts';
 
-const STORY_MS = 1_200_000;
 const DNF = 'dnf --assumeyes --releasever=42 --disablerepo=*';
 const STAND_INS = '/root/rpmbuild/RPMS/*';
 const ring = (port: number): string => `port = ${String(port)}
@@ -27,50 +19,45 @@ const agent = (name: string, action: string, ...values: readonly string[]): stri
   `env OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=r ${values.map((one) => `OCF_RESKEY_${one}`).join(' ')} /usr/lib/ocf/resource.d/${name} ${action}`;
 const site = (action: string): string => agent('pacemaker/booth-site', action, 'config=other');
 
-let folder: TemporaryDirectory;
-let lab: Lab;
-let host: Host;
-let rpm = '';
+const lab = await hostsWith(['today.rpm'], {
+  alpha: { address: '10.77.0.1', system: debian13WithPacemaker },
+});
+const host = lab.host('alpha');
 const programOf = (lock: string): Promise<string> =>
   waitUntil(`the daemon of ${lock}`, () =>
     host.say(`readlink /proc/$(grep -o 'pid=[0-9]*' /run/booth/${lock}.pid | cut -c5-)/exe`),
   );
 
 beforeAll(async () => {
-  folder = await makeTemporaryDirectory('rpm');
-  const given = join(folder.path, 'given');
-  mkdirSync(given);
-  cpSync(join(import.meta.dirname, '../booth-stand-in.spec'), join(given, 'booth.spec'));
-  rpm = await makePackage({ work: join(folder.path, 'work'), given }, ['rpm', 'all', '--quick']);
-  const system = () => systemOf('trixie', 'dnf', 'rpm', 'nodejs', 'booth-pacemaker');
-  lab = await freshHosts({ alpha: { address: '10.77.0.1', system } }, given);
-  host = lab.host('alpha');
+  await host.say(
+    'systemctl stop pcsd pcsd-ruby pacemaker corosync && rm /etc/corosync/corosync.conf',
+  );
+  await host.say(
+    'cat >/root/booth.spec',
+    readFileSync('test/packages/booth-stand-in.spec', 'utf8'),
+  );
   await host.say(`set -e
 mkdir /opt/booth && dpkg -L booth booth-pacemaker | grep ^/ | tar -c --no-recursion -T - | tar -x -C /opt/booth
-dpkg --purge booth booth-pacemaker && rpmbuild -bb /srv/booth.spec && ${DNF} install ${STAND_INS}/*.rpm
+dpkg --purge booth booth-pacemaker && rpmbuild -bb /root/booth.spec && ${DNF} install ${STAND_INS}/*.rpm
 systemctl daemon-reload && ip addr add 192.0.2.3/24 dev lo
 echo '${ring(9929)}' >/etc/booth/booth.conf && systemctl enable --now booth-arbitrator
 echo '${ring(9930).replaceAll('192.0.2.3', '192.0.2.4').replace('192.0.2.1', '192.0.2.3')}' >/etc/booth/other.conf
 boothd daemon -c other`);
-}, STORY_MS);
-afterAll(async () => {
-  await lab.dispose();
-  await folder.remove();
-}, STORY_MS);
+});
 
 test('dnf install replaces all booth packages', async () => {
-  await host.say(`${DNF} install /srv/${rpm}`);
-  expect(await host.say("rpm -qa --qf '%{NAME}\\n' | sort")).toBe('base\ngeobooth\n');
+  await host.say(`${DNF} install /srv/today.rpm`);
+  expect(await host.say("rpm -qa --qf '%{NAME}\\n' | sort")).toBe('base\ngeobooth');
   await host.say('rpm -q --whatprovides booth booth-site booth-arbitrator');
 });
 
 test('the unit of the arbitrator is enabled and runs, now without privileges', async () => {
   await host.say('systemctl is-enabled booth-arbitrator && systemctl is-active booth-arbitrator');
-  expect(await host.say('geo booth restart 2>&1')).toContain('booth-arbitrator.service: restarted');
+  expect(await host.say('geo booth restart')).toContain('booth-arbitrator.service: restarted');
   expect(await programOf('booth')).toContain('/node');
   expect(
     await host.say('stat -c %U /proc/$(systemctl show -p MainPID --value booth-arbitrator)'),
-  ).toBe('geobooth\n');
+  ).toBe('geobooth');
 });
 
 test("Pacemaker's monitor accepts booth's daemon, until the operator restarts it", async () => {
@@ -88,7 +75,7 @@ boothd daemon -c other --self 192.0.2.2 --state-dir /run/second -l /run/second.p
   const get = 'geostore get -c other -s 192.0.2.2 synced';
   await host.say(`${geostore('meta-data')} | xmllint --noout - && ${geostore('validate-all')}`);
   await host.say(`${geostore('start')} && ${geostore('monitor')}`);
-  expect(await host.say(get)).toBe('yes\n');
+  expect(await host.say(get)).toBe('yes');
   await host.say(geostore('stop'));
   expect((await host.run(geostore('monitor'))).code).toBe(7);
   expect((await host.run(get)).code).toBe(1);
