@@ -4,52 +4,46 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import {
   addresses,
-  makeDatabaseHosts,
-  PATIENCE,
+  arbitrator,
+  hostNames,
+  labNeeds,
+  one,
   sites,
-  type Name,
-} from '../interop/postgres/database-hosts.ts';
+  third,
+  two,
+} from '../interop/chapter/hosts.ts';
+import { hostsOfTest } from '../interop/chapter/service-ring.ts';
+import { admitDuring, buildRing, invitationIn } from '../lab/ring.ts';
+import { untilSaid } from '../lab/until.ts';
 import { bundleProgram } from '../support/bundle-program.ts';
 import { testWith } from '../support/requirements.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { waitUntil } from '../support/wait-until.ts';
 import { rightsTable } from './rights-table.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pacemaker'] as const;
-const [one, two] = sites;
-const [voter, removed] = ['arbitrator-node', 'cluster3-node1'] as const;
+const needs = [...labNeeds, 'postgresql', 'pacemaker'] as const;
+const [voter, removed, stranger] = [arbitrator, third, 'cluster2-node2'];
 
 const PROGRAM = `import { readFileSync } from 'node:fs';
 import { tryRequests } from './try-requests.ts';
 void tryRequests(JSON.parse(readFileSync(0, 'utf8'))).then((allowed) => console.log(JSON.stringify(allowed)));`;
 
 testWith(needs, 'each party can do what the manual says, and no more', async () => {
-  const hosts = await makeDatabaseHosts(removed);
-  onTestFinished(() => hosts.dispose());
+  const hosts = await hostsOfTest([...hostNames, removed, stranger]);
   const folder = await makeTemporaryDirectory('rights');
   onTestFinished(() => folder.remove());
   chmodSync(folder.path, 0o755);
   const program = await bundleProgram(PROGRAM, import.meta.dirname, join(folder.path, 'try.cjs'));
 
-  const members = `sites ${addresses[one]} ${addresses[two]} arbitrators ${addresses[removed]}`;
   const times = 'expire=10 renewal-freq=4 timeout=500ms retries=3';
   // The members must trust each other although site 1 shows the operator's certificate to everybody else.
   const issue = `umask 077; cd /etc/booth; openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=site -addext subjectAltName=IP:${addresses[one]} -keyout own.key -out own.crt`;
   const settings =
     'api-certificate = /etc/booth/own.crt\napi-certificate-key = /etc/booth/own.key\n';
   await hosts.say(one, `cat >/etc/booth/booth.local.conf; ${issue}`, settings);
-  await hosts.say(one, `geo booth setup ${members} tickets db ${times} web ${times}`);
-  const invite = async (host: Name) =>
-    /geobooth1\.\S+/.exec(await hosts.say(one, `geo invite ${addresses[host]}`))?.[0] ?? '';
-  for (const host of [two, removed]) await hosts.say(host, 'geo join', await invite(host));
+  await buildRing(hosts, { sites, arbitrators: [removed], tickets: `db ${times} web ${times}` });
   const oldKey = await hosts.say(removed, 'base64 /etc/booth/booth.key');
-  const replacing = hosts.say(
-    one,
-    `geo booth member replace ${addresses[removed]} ${addresses[voter]} --vote-only >/run/replace 2>&1 || { cat /run/replace; false; }`,
-  );
-  const printed = () => hosts.say(one, "grep -o 'geobooth1\\.[^ ]*' /run/replace");
-  await hosts.say(voter, 'geo join', await waitUntil('the invitation', printed, PATIENCE));
-  await replacing;
+  const replace = `geo booth member replace ${addresses[removed]} ${addresses[voter]} --vote-only`;
+  await admitDuring(hosts, [one, replace], [voter]);
   expect(await hosts.say(two, 'base64 /etc/booth/booth.key')).not.toBe(oldKey);
 
   const secretOf = (text: string) => text.split('.').slice(-2).join('.');
@@ -57,16 +51,19 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
     token: secretOf(await hosts.say(one, `geo token create ${options} 2>/dev/null`)),
   });
   // A token is used on a host that has nothing else.
-  const parties: Record<string, { host: Name; user?: string; token?: string }> = {
+  const parties: Record<string, { host: string; user?: string; token?: string }> = {
     Site: { host: two },
     Voter: { host: voter },
     Removed: { host: removed },
-    read: { host: 'client', ...(await token('--right read')) },
-    operate: { host: 'client', ...(await token('--right operate')) },
-    Limited: { host: 'client', ...(await token('--right operate --no-force --ticket db')) },
-    key: { host: 'client', ...(await token('--right key')) },
-    administer: { host: 'client', ...(await token('--right administer')) },
-    Invited: { host: 'client', token: secretOf(await invite(two)) },
+    read: { host: stranger, ...(await token('--right read')) },
+    operate: { host: stranger, ...(await token('--right operate')) },
+    Limited: { host: stranger, ...(await token('--right operate --no-force --ticket db')) },
+    key: { host: stranger, ...(await token('--right key')) },
+    administer: { host: stranger, ...(await token('--right administer')) },
+    Invited: {
+      host: stranger,
+      token: secretOf(invitationIn(await hosts.say(one, `geo invite ${addresses[two]}`))),
+    },
     postgres: { host: one, user: 'postgres' },
     hacluster: { host: one, user: 'hacluster' },
     User: { host: one, user: 'nobody' },
@@ -85,7 +82,7 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
 
   await hosts.say(one, issue);
   const verify = `curl -fsS --cacert /etc/booth/own.crt https://${addresses[one]}:19929/livez`;
-  await waitUntil('the renewed certificate', () => hosts.say(one, verify), PATIENCE);
+  await untilSaid(hosts, one, verify);
 
   const { events } = JSON.parse(
     await hosts.say(one, 'geo history --limit 1000 --output-format json'),
@@ -97,7 +94,7 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
       recorded('key-sent', addresses[removed]),
       recorded('member-withdrawn', 'this host'),
       recorded('token-made', 'the local socket'),
-      recorded('key-sent', addresses.client),
+      recorded('key-sent', addresses[stranger]),
       recorded('force-asked', addresses[voter]),
     ]),
   );

@@ -1,19 +1,14 @@
 // Runs a table of problems on one shared ring. A single row runs with `-t` and its title.
 import { afterAll, expect, test } from 'vitest';
+import type { Lab } from '../../lab/lab.ts';
+import { PATIENCE, readinessAt, summaryOf, untilReported } from '../../lab/until.ts';
 import { describeWith, type Requirement } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import type { DatabaseHosts } from '../postgres/database-hosts.ts';
-import {
-  type Advice,
-  type AdvisedRing,
-  followAdvice,
-  PATIENCE,
-  readinessAt,
-  summaryOf,
-} from './follow-advice.ts';
+import { labNeeds } from '../chapter/hosts.ts';
+import { type Advice, type AdvisedRing, followAdvice } from './follow-advice.ts';
 
-export interface AdviceLab extends AdvisedRing {
-  readonly hosts: DatabaseHosts;
+export interface AdviceLab<Hosts extends Lab = Lab> extends AdvisedRing {
+  readonly hosts: Hosts;
   readonly sites: readonly [string, string];
   /** The hosts on which the service runs now. */
   readonly serving: () => Promise<readonly string[]> | readonly string[];
@@ -41,14 +36,16 @@ export interface Row extends Advice {
 }
 
 /** The ring as a row finds it. */
-export interface Situation extends AdviceLab {
+export interface Situation<Hosts extends Lab = Lab> extends AdviceLab<Hosts> {
   readonly holder: string;
   readonly standby: string;
-  readonly say: DatabaseHosts['say'];
+  readonly say: Lab['say'];
   readonly follow: (reader: string, advice: Advice) => Promise<string>;
 }
 
-export type Table = Readonly<Record<string, (ring: Situation) => Row>>;
+export type Table<Hosts extends Lab = Lab> = Readonly<
+  Record<string, (ring: Situation<Hosts>) => Row>
+>;
 
 /** Waits until these members agree that the service is up at one site, and it runs only there. Returns that host. */
 export const untilUpOnce = (
@@ -59,7 +56,7 @@ export const untilUpOnce = (
   waitUntil(
     isCalm ? 'a ring without problems' : 'the service to run once',
     async () => {
-      const all = await Promise.all(members.map((host) => readinessAt(lab, host)));
+      const all = await Promise.all(members.map((host) => readinessAt(lab.hosts, host, lab.name)));
       const holder = all[0].tickets[0].holder;
       const wrong = all.find(
         ({ tickets: [ticket], findings }) =>
@@ -76,12 +73,8 @@ export const untilUpOnce = (
     PATIENCE,
   );
 
-export const untilLeaseEnds = (lab: AdviceLab, at: string): Promise<unknown> =>
-  waitUntil(
-    'the end of the lease',
-    async () => (await readinessAt(lab, at)).tickets[0].holder === null,
-    PATIENCE,
-  );
+export const untilLeaseEnds = ({ hosts }: AdviceLab, at: string) =>
+  untilReported(hosts, at, ({ tickets }) => tickets[0].holder === null);
 
 /** Returns whether the next row can use the ring. */
 async function runRow(lab: AdviceLab, rowFor: Table[string]): Promise<boolean> {
@@ -109,14 +102,14 @@ async function runRow(lab: AdviceLab, rowFor: Table[string]): Promise<boolean> {
   }
 }
 
-export function declareTable(
+export function declareTable<Hosts extends Lab>(
   needs: readonly Requirement[],
   title: string,
-  makeLab: (register: (hosts: DatabaseHosts) => void) => Promise<AdviceLab>,
-  table: Table,
+  makeLab: (register: (hosts: Lab) => void) => Promise<AdviceLab<Hosts>>,
+  table: Table<Hosts>,
 ): void {
-  describeWith(['linux', 'root', 'namespaces', 'geobooth-build', ...needs], title, () => {
-    let hosts: DatabaseHosts | undefined;
+  describeWith([...labNeeds, ...needs], title, () => {
+    let hosts: Lab | undefined;
     let lab: AdviceLab | undefined;
     let isIntact = false;
     afterAll(() => hosts?.dispose());

@@ -1,29 +1,17 @@
 /** The fixes that only `geo doctor` suggests, and problems that change the members. */
-import { waitUntil } from '../../support/wait-until.ts';
-import { unitFile } from '../chapter/typed-pages.ts';
-import { addresses } from '../postgres/database-hosts.ts';
+import { admitDuring } from '../../lab/ring.ts';
+import { addresses, arbitrator, third } from '../chapter/hosts.ts';
+import { TIMES } from '../chapter/service-ring.ts';
 import { declareTable, type Situation } from './advice-table.ts';
-import { followAdvice, PATIENCE } from './follow-advice.ts';
-import { arbitrator, CONF, serviceLab, STATE } from './service-lab.ts';
+import { followAdvice } from './follow-advice.ts';
+import { CONF, serviceLab, STATE } from './service-lab.ts';
 
 const KEY = '/etc/booth/booth.key';
 
-async function addSecondArbitrator({ hosts, say, holder }: Situation): Promise<void> {
-  hosts.write('client', 'etc-systemd-system/booth@.service', unitFile('booth@.service'));
-  const adding = say(
-    holder,
-    `geo booth member add arbitrator ${addresses.client} >/run/added 2>&1`,
-  );
-  const invitation = await waitUntil(
-    'the invitation',
-    async () => /geobooth1\.\S+/.exec(await say(holder, 'cat /run/added'))?.[0],
-    PATIENCE,
-  );
-  await say('client', 'geo join', invitation);
-  await adding;
-}
+const addSecondArbitrator = ({ hosts, holder }: Situation) =>
+  admitDuring(hosts, [holder, `geo booth member add arbitrator ${addresses[third]}`], [third]);
 
-declareTable(['faketime'], 'the fixes of geo doctor', serviceLab(), {
+declareTable(['faketime'], 'the fixes of geo doctor', serviceLab(TIMES, third), {
   'the daemon is stopped': ({ say }) => ({
     problem: 'daemon',
     runs: 'geo booth start',
@@ -107,7 +95,7 @@ declareTable(['faketime'], 'the fixes of geo doctor', serviceLab(), {
       await addSecondArbitrator(ring);
       await ring.say(
         ring.holder,
-        `sed -i /${addresses.client}/d ${CONF} && geo booth sync --activate`,
+        `sed -i /${addresses[third]}/d ${CONF} && geo booth sync --activate`,
       );
     },
     changesRing: true,
@@ -137,7 +125,7 @@ declareTable(['faketime'], 'the fixes of geo doctor', serviceLab(), {
     problem: 'even-members',
     runs: 'geo booth member remove',
     at: ring.holder,
-    left: [...ring.sites, 'client'],
+    left: [...ring.sites, third],
     provoke: () => addSecondArbitrator(ring),
     restore: () =>
       followAdvice({ ...ring, members: [] }, arbitrator, {

@@ -1,26 +1,21 @@
 /** The advice of `geo doctor` for a database that release 0.6.0 has set up. */
 import { onTestFinished } from 'vitest';
+import { untilReported } from '../../lab/until.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { testWith } from '../../support/requirements.ts';
-import { hostNames } from '../chapter/hosts.ts';
-import {
-  addresses,
-  installDebianClusters,
-  makeDatabaseHosts,
-  sites,
-  untilStatus,
-} from '../postgres/database-hosts.ts';
+import { arbitrator, hostNames, labNeeds, one, two } from '../chapter/hosts.ts';
+import { setUpRing } from '../chapter/service-ring.ts';
+import { installDebianClusters, makeDatabaseHosts } from '../postgres/database-hosts.ts';
 import { INCLUDED, PASSWORD_FILE, startPgBouncer } from '../postgres/pgbouncer.ts';
 import { followAdvice } from './follow-advice.ts';
-import { arbitrator, hostOf } from './service-lab.ts';
+import { hostOf } from './service-lab.ts';
 
-const [one, two] = sites;
 const HOME = '/usr/lib/geobooth-under-test';
 const source = 'doctor';
 
 testWith(
-  ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pgbouncer'],
+  [...labNeeds, 'postgresql', 'pgbouncer'],
   'the advice closes what an earlier release has left open',
   async () => {
     const [old, hosts] = [await buildRelease('0.6.0'), await makeDatabaseHosts()];
@@ -31,17 +26,10 @@ testWith(
         host,
         `cp -a ${programs} ${HOME}.new && { [ ! -e ${HOME} ] || mv ${HOME} ${HOME}.old; } && mv ${HOME}.new ${HOME} && ln -sf ${HOME}/{geo,boothd,booth} /usr/local/sbin`,
       );
-    const untilInSync = () => untilStatus(hosts, one, /\(ready, in sync\)/);
+    const untilInSync = () => untilReported(hosts, one, /\(ready, in sync\)/);
     for (const host of hostNames) await install(host, old);
     await installDebianClusters(hosts);
-    await say(
-      one,
-      `geo booth setup sites ${addresses[one]} ${addresses[two]} arbitrators ${addresses[arbitrator]} tickets db expire=60 renewal-freq=5 timeout=1 retries=3`,
-    );
-    for (const host of [two, arbitrator]) {
-      const invitation = await say(one, `geo booth invite ${addresses[host]} 2>/dev/null`);
-      await say(host, 'geo booth join', invitation.split(' ').at(-1));
-    }
+    await setUpRing(hosts, 'expire=60 renewal-freq=5 timeout=1 retries=3');
     await say(one, 'geo postgres primary db');
     await say(two, 'geo postgres standby db --replace-data');
     await startPgBouncer(hosts, one);
@@ -78,5 +66,4 @@ testWith(
     });
     await untilInSync();
   },
-  1_200_000,
 );

@@ -1,11 +1,11 @@
 // Follows the advice for a problem: runs the printed command on the printed host, and waits until the problem has ended.
 import { expect } from 'vitest';
-import { askLocal } from '../../../core/client/ask-local.ts';
 import type { Readiness } from '../../../core/ring/view/explanation.ts';
 import { nameOf, withNames } from '../../../core/ring/view/member-names.ts';
 import type { Lab } from '../../lab/lab.ts';
+import { oneLine, PATIENCE, readinessAt, SLOWING, summaryOf } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { entriesOf, oneLine, type PrintedStep, stepsIn } from './printed-advice.ts';
+import { entriesOf, type PrintedStep, stepsIn } from './printed-advice.ts';
 
 /** test/advice.test.ts reads `problem` and `runs` from the sources, so write them as literals, in this order. */
 export interface Advice {
@@ -38,44 +38,13 @@ export interface Advice {
 }
 
 export interface AdvisedRing {
-  readonly hosts: Lab<string>;
+  readonly hosts: Lab;
   /** The hosts of the members, by each name or address that a text may use. */
   readonly hostOf: (member: string) => string;
   readonly members: readonly string[];
   /** The default is `booth`. */
   readonly name?: string;
 }
-
-export const PATIENCE = { timeoutMs: 120_000, everyMs: 1000 };
-
-/** The root directory of a host, as seen from outside. It throws if the power is cut. */
-export const rootOf = (hosts: Lab<string>, host: string): string => hosts.host(host).pathOf('');
-
-/** Much cheaper than a process of `geo status`, which shows the same document. */
-export async function readinessAt(
-  { hosts, name = 'booth' }: AdvisedRing,
-  host: string,
-): Promise<Readiness> {
-  const socket = `${rootOf(hosts, host)}/var/lib/geobooth/${name}/api.sock`;
-  const question = {
-    method: 'GET',
-    path: '/readiness',
-    headers: {},
-    body: null,
-    timeoutMs: 20_000,
-  } as const;
-  const answer = await askLocal(socket, question, 1 << 24);
-  if (!answer.ok || answer.value.status !== 200)
-    throw new Error(`the daemon of ${host} does not answer`);
-  return JSON.parse(answer.value.text);
-}
-
-export const summaryOf = ({ server, tickets, findings }: Readiness): string =>
-  [
-    `at ${server}`,
-    ...tickets.map(({ verdict }) => verdict?.text),
-    ...findings.map(({ state, message }) => `${state}: ${message}`),
-  ].join('\n  ');
 
 const findingsFor = ({ findings }: Readiness, { problem, says = /./ }: Advice) =>
   findings.filter(({ state, message }) => state === problem && says.test(message));
@@ -119,7 +88,7 @@ async function printedAt(ring: AdvisedRing, host: string, advice: Advice): Promi
     if (found.length === 0) throw new Error(output);
     return found.map((entry) => ({ entry, member: null }));
   }
-  const readiness = await readinessAt(ring, host);
+  const readiness = await readinessAt(ring.hosts, host, ring.name);
   const findings = findingsFor(readiness, advice);
   if (findings.length === 0) throw new Error(summaryOf(readiness));
   const output = await outputAt(ring, host, advice);
@@ -163,7 +132,7 @@ export async function followAdvice(
         throw new Error(all.map(({ entry }) => entry).join('\n'));
       return usable;
     },
-    PATIENCE,
+    advice.source === undefined ? PATIENCE : SLOWING,
   );
   const [{ entry }] = found;
   console.log(`${reader} prints:\n${entry}`);
@@ -194,7 +163,7 @@ export async function followAdvice(
 
 async function untilEnded(ring: AdvisedRing, reader: string, advice: Advice): Promise<void> {
   const hasEnded = async (host: string): Promise<true> => {
-    const readiness = await readinessAt(ring, host);
+    const readiness = await readinessAt(ring.hosts, host, ring.name);
     const { says = /./, source } = advice;
     const isShown =
       source === 'first lines'
@@ -214,6 +183,9 @@ async function untilEnded(ring: AdvisedRing, reader: string, advice: Advice): Pr
       if (left !== undefined) throw new Error(left);
       return true;
     },
-    { ...PATIENCE, timeoutMs: advice.endsWithinMs ?? PATIENCE.timeoutMs },
+    {
+      ...(advice.source === 'doctor' ? SLOWING : PATIENCE),
+      timeoutMs: advice.endsWithinMs ?? PATIENCE.timeoutMs,
+    },
   );
 }

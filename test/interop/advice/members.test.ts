@@ -1,21 +1,13 @@
 /** The advice for members that do not answer, or whose booth.conf, key or clock differs. */
-import { CUT, HEAL } from '../evidence/ring.ts';
+import { invitationIn } from '../../lab/ring.ts';
+import { arbitrator } from '../chapter/hosts.ts';
+import { DAEMON_PID } from '../chapter/service-ring.ts';
 import { declareTable, type Situation } from './advice-table.ts';
-import {
-  arbitrator,
-  CONF,
-  DAEMON_PID,
-  NEW_KEY,
-  WRONG_KEY,
-  replaceProgram,
-  serviceLab,
-  setClock,
-} from './service-lab.ts';
+import { CONF, NEW_KEY, WRONG_KEY, replaceProgram, serviceLab, setClock } from './service-lab.ts';
 
 let edits = 0;
 /** Each call makes a version that no member has yet. */
 const edit = () => `echo '# edit ${(edits += 1)}' >>${CONF}`;
-const invitationIn = (output: string) => /geobooth1\.\S+/.exec(output)?.[0];
 
 /** The host loses its disk, and somebody creates the same ring on it again. */
 async function rebuild({ say }: Situation): Promise<void> {
@@ -91,17 +83,17 @@ declareTable(['faketime', 'nft'], 'the advice for members', serviceLab(), {
     runs: 'geo booth pull',
     provoke: () => say(standby, `${edit()} && geo booth reload`),
   }),
-  'booth.conf was changed at two members': ({ say, standby }) => ({
+  'booth.conf was changed at two members': ({ hosts, say, standby }) => ({
     problem: 'config-differs',
     runs: 'geo booth sync',
     says: /different versions/,
     described: standby,
     provoke: async () => {
-      await say(standby, CUT);
+      await hosts.network.cutOff(standby);
       await Promise.all(
         [standby, arbitrator].map((host) => say(host, `${edit()} && geo booth reload`)),
       );
-      await say(standby, HEAL);
+      await hosts.network.heal();
     },
   }),
   'one member has a new key': ({ say, standby }) => ({

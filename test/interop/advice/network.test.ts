@@ -1,55 +1,47 @@
 /** The advice for faults of the network. */
-import { waitUntil } from '../../support/wait-until.ts';
-import { unitFile } from '../chapter/typed-pages.ts';
-import { HEAL } from '../evidence/ring.ts';
-import { addresses } from '../postgres/database-hosts.ts';
+import { untilReported } from '../../lab/until.ts';
+import { addresses, arbitrator, third } from '../chapter/hosts.ts';
+import { TIMES } from '../chapter/service-ring.ts';
 import { declareTable, type Situation } from './advice-table.ts';
-import { PATIENCE, readinessAt } from './follow-advice.ts';
-import { arbitrator, serviceLab } from './service-lab.ts';
-
-const drop = (chain: 'input' | 'output', rule: string) =>
-  `nft 'add table ip f; add chain ip f c { type filter hook ${chain} priority 0; }; add rule ip f c ${rule} drop'`;
+import { serviceLab } from './service-lab.ts';
 
 /** The network returns when a renewal has used most of its time. */
 async function delayRenewal(ring: Situation): Promise<void> {
-  const { say, holder } = ring;
-  const ticket = async () => (await readinessAt(ring, holder)).tickets[0];
+  const { hosts, say, holder, members } = ring;
   await say(
     holder,
     'geo booth ticket update db expire=60 short-lease=40 && geo booth sync --activate',
   );
-  const untilLease = (what: string, isWanted: (leftMs: number) => boolean) =>
-    waitUntil(what, async () => isWanted((await ticket()).leaseLeftMs), PATIENCE);
-  await untilLease('a short lease', (leftMs) => leftMs > 30_000 && leftMs <= 40_000);
-  await say(holder, drop('output', 'udp dport 9929'));
+  const untilLease = (isWanted: (leftMs: number) => boolean) =>
+    untilReported(hosts, holder, ({ tickets }) => isWanted(tickets[0].leaseLeftMs));
+  await untilLease((leftMs) => leftMs > 30_000 && leftMs <= 40_000);
+  const repair = await hosts.network.cutOneWay(holder, members, 'udp dport 9929');
   // A renewal has about 30 s, because it begins after 5 s and the stop needs 4 s.
-  await untilLease('a late renewal', (leftMs) => leftMs < 18_000);
-  await say(holder, HEAL);
+  await untilLease((leftMs) => leftMs < 18_000);
+  await repair();
 }
 
 /** A clone of the arbitrator's machine is started in another network. It sends with the same address, and receives nothing. */
 async function startCopy({ hosts, say }: Situation): Promise<void> {
-  hosts.write('client', 'etc-systemd-system/booth@.service', unitFile('booth@.service'));
   const original = hosts.folderOf(arbitrator);
   await say(
-    'client',
+    third,
     `set -e; cp -a ${original}/etc-booth/. /etc/booth; cp -a ${original}/var-lib-geobooth/. /var/lib/geobooth
     ip address add ${addresses[arbitrator]}/32 dev eth0; geo booth start`,
   );
 }
 
-declareTable(['nft'], 'the advice for the network', serviceLab(), {
-  'the network drops large packets': ({ say, holder, standby }) => ({
+declareTable(['nft'], 'the advice for the network', serviceLab(TIMES, third), {
+  'the network drops large packets': ({ hosts, say, holder, standby, members }) => ({
     problem: 'report-missing',
     runs: 'ping',
     at: holder,
-    provoke: () =>
-      say(
-        standby,
-        `${drop('output', 'oif eth0 ip length gt 700')} && geo resource meta svc priority=1`,
-      ),
+    provoke: async () => {
+      await hosts.network.cutOneWay(standby, members, 'ip length gt 700');
+      await say(standby, 'geo resource meta svc priority=1');
+    },
     shows: /100% packet loss/,
-    restore: () => say(standby, HEAL),
+    restore: hosts.network.heal,
   }),
   'a renewal of a short lease was late': (ring) => ({
     problem: 'lease-tight',
@@ -62,7 +54,7 @@ declareTable(['nft'], 'the advice for the network', serviceLab(), {
     problem: 'runs-twice',
     runs: 'geo booth stop',
     at: ring.holder,
-    described: 'client',
+    described: third,
     provoke: () => startCopy(ring),
     endsWithinMs: 240_000,
   }),

@@ -1,24 +1,21 @@
 /** The advice for a site that runs Pacemaker on two nodes. The other site is an embedded one. */
-import { distDirectory } from '../../support/requirements.ts';
+import type { Lab } from '../../lab/lab.ts';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
-import { waitUntil } from '../../support/wait-until.ts';
-import {
-  type DatabaseHosts,
-  makeDatabaseHosts,
-  setUpRing,
-  sites,
-} from '../postgres/database-hosts.ts';
+import { buildRing } from '../../lab/ring.ts';
+import { untilSaid } from '../../lab/until.ts';
+import { distDirectory } from '../../support/requirements.ts';
+import { arbitrator, hostNames, installedHosts, sites } from '../chapter/hosts.ts';
+import { CREATE } from '../chapter/service-ring.ts';
 import { type AdviceLab, declareTable, type Situation } from './advice-table.ts';
-import { PATIENCE } from './follow-advice.ts';
-import { arbitrator, CREATE, hostOf, serviceLabOf } from './service-lab.ts';
+import { hostOf, serviceLabOf } from './service-lab.ts';
 
 const [embedded, node] = sites;
 const SPARE = 'cluster2-node2';
 const SITE = '192.168.22.200';
 const GROUP = 'booth-booth-group';
 
-async function pacemakerLab(register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> {
-  const hosts = await makeDatabaseHosts(SPARE);
+async function pacemakerLab(register: (hosts: Lab) => void): Promise<AdviceLab> {
+  const hosts = await installedHosts([...hostNames, SPARE]);
   register(hosts);
   const nodes = [node, SPARE].map(hosts.host);
   for (const { name } of nodes)
@@ -27,18 +24,18 @@ async function pacemakerLab(register: (hosts: DatabaseHosts) => void): Promise<A
   // These hosts have no systemd that would start it.
   for (const { name } of nodes) {
     await hosts.say(name, 'geo host serve >/dev/null 2>&1 </dev/null &');
-    await waitUntil(
-      'geo host serve',
-      () => hosts.say(name, 'ss -Hltn sport 19929 | grep LISTEN'),
-      PATIENCE,
-    );
+    await untilSaid(hosts, name, 'ss -Hltn sport 19929 | grep LISTEN');
   }
   await hosts.say(
     node,
     `geo host auth ${SPARE}`,
     await hosts.say(SPARE, 'geo token create --right administer 2>/dev/null'),
   );
-  await setUpRing(hosts, 'expire=60 renewal-freq=5 timeout=1 retries=3 acquire-after=200', SITE);
+  await buildRing(hosts, {
+    sites: [embedded, { host: node, address: SITE }],
+    arbitrators: [arbitrator],
+    tickets: 'db expire=60 renewal-freq=5 timeout=1 retries=3 acquire-after=200',
+  });
   await hosts.say(SPARE, `cp -a ${hosts.folderOf(node)}/etc-booth/. /etc/booth`);
   await hosts.say(
     node,
@@ -46,11 +43,7 @@ async function pacemakerLab(register: (hosts: DatabaseHosts) => void): Promise<A
     geo constraint location svc avoids ${SPARE}; geo constraint location ${GROUP} avoids ${SPARE}; geo node unstandby ${SPARE}`,
   );
   await hosts.say(embedded, CREATE);
-  await waitUntil(
-    'the daemon of lyon',
-    () => hosts.say(node, 'ss -Hltn sport 9929 | grep LISTEN'),
-    PATIENCE,
-  );
+  await untilSaid(hosts, node, 'ss -Hltn sport 9929 | grep LISTEN');
   await hosts.say(embedded, 'geo grant db -w');
   return {
     ...serviceLabOf(hosts),

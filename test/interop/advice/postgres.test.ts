@@ -1,21 +1,24 @@
 /** The advice for a PostgreSQL database. */
 import { expect } from 'vitest';
+import { PATIENCE, readinessAt } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { hostNames } from '../chapter/hosts.ts';
+import { arbitrator, hostNames, sites } from '../chapter/hosts.ts';
+import { DAEMON_PID, setUpRing } from '../chapter/service-ring.ts';
 import {
   type DatabaseHosts,
   installDebianClusters,
   makeDatabaseHosts,
-  setUpRing,
-  sites,
 } from '../postgres/database-hosts.ts';
 import { type AdviceLab, declareTable, type Situation, untilUpOnce } from './advice-table.ts';
-import { PATIENCE, readinessAt } from './follow-advice.ts';
-import { arbitrator, DAEMON_PID, hostOf } from './service-lab.ts';
+import { hostOf } from './service-lab.ts';
 
 const DATA = '$(echo /var/lib/postgresql/[0-9]*)/main';
 
-async function databaseLab(register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> {
+type Ring = Situation<DatabaseHosts>;
+
+async function databaseLab(
+  register: (hosts: DatabaseHosts) => void,
+): Promise<AdviceLab<DatabaseHosts>> {
   const hosts = await makeDatabaseHosts();
   register(hosts);
   await Promise.all([
@@ -36,21 +39,21 @@ async function databaseLab(register: (hosts: DatabaseHosts) => void): Promise<Ad
   return { hosts, hostOf, members: hostNames, sites, serving };
 }
 
-const whileStopped = ({ say }: Situation, site: string, script: string) =>
+const whileStopped = ({ say }: Ring, site: string, script: string) =>
   say(
     site,
     'geo resource disable postgres-db-clone --wait && cd / && runuser -u postgres -- bash -e && geo resource enable postgres-db-clone',
     script,
   );
 
-async function returnToSnapshot({ hosts, say, holder }: Situation): Promise<void> {
+async function returnToSnapshot({ hosts, say, holder }: Ring): Promise<void> {
   const folder = hosts.folderOf(holder);
   await say(arbitrator, `cd ${folder}/var-lib-postgresql/[0-9]* && rm -r main && mv main.old main`);
   await hosts.restorePower(holder);
 }
 
 /** The holder returns from a snapshot, and the site with the later commit is down. */
-async function loseCommits(ring: Situation): Promise<void> {
+async function loseCommits(ring: Ring): Promise<void> {
   const { hosts, say, holder, standby } = ring;
   await say(
     holder,
@@ -70,7 +73,7 @@ async function loseCommits(ring: Situation): Promise<void> {
 }
 
 /** The holder returns from a snapshot that is too recent for the ring to notice, and continues without the standby. */
-async function loseCommitsUnnoticed(ring: Situation): Promise<void> {
+async function loseCommitsUnnoticed(ring: Ring): Promise<void> {
   const { hosts, say, holder, standby } = ring;
   // A suspended daemon cannot tell the ring of the commit.
   await say(holder, `kill -STOP ${DAEMON_PID} && cp -a ${DATA} ${DATA}.old`);
@@ -82,7 +85,7 @@ async function loseCommitsUnnoticed(ring: Situation): Promise<void> {
 }
 
 /** Both sites boot, and the keeper of the standby hangs at its start. */
-async function bootWithHungKeeper(ring: Situation): Promise<void> {
+async function bootWithHungKeeper(ring: Ring): Promise<void> {
   const { hosts, holder, standby } = ring;
   await Promise.all([holder, standby].map(hosts.cutPower));
   hosts.write(
@@ -92,7 +95,7 @@ async function bootWithHungKeeper(ring: Situation): Promise<void> {
     mount --bind /run/hung "$programs/geobooth-keeper"`,
   );
   await hosts.restorePower(standby);
-  await waitUntil('the daemon of the standby', () => readinessAt(ring, standby), PATIENCE);
+  await waitUntil('the daemon of the standby', () => readinessAt(ring.hosts, standby), PATIENCE);
   await hosts.restorePower(holder);
 }
 
@@ -146,10 +149,18 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
       ),
     endsAt: ring.holder,
   }),
-  'a site has no standby': ({ say, standby }) => ({
-    problem: 'nothing-tied',
-    runs: 'geo postgres standby',
+  'a site has released its server, knows the password, and has no standby': ({
+    say,
+    follow,
+    holder,
+    standby,
+  }) => ({
+    problem: 'password-known',
+    runs: 'geo postgres rotate-password',
+    source: 'doctor',
+    at: holder,
     provoke: () => say(standby, 'geo postgres release db'),
+    restore: () => follow(arbitrator, { problem: 'nothing-tied', runs: 'geo postgres standby' }),
   }),
   'the standby was restored from a backup': (ring) => ({
     problem: 'data-restored',
@@ -209,14 +220,6 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
     described: ring.holder,
     provoke: () => bootWithHungKeeper(ring),
     endsAt: ring.holder,
-    changesRing: true,
-  }),
-  'a site that has released its server knows the password': ({ say, holder, standby }) => ({
-    problem: 'password-known',
-    runs: 'geo postgres rotate-password',
-    source: 'doctor',
-    at: holder,
-    provoke: () => say(standby, 'geo postgres release db'),
     changesRing: true,
   }),
 });

@@ -19,8 +19,6 @@ export const entriesOf = (output: string, indent: number): string[] =>
     .split(new RegExp(`\\n(?= {0,${indent}}\\S)`))
     .filter((entry) => entry.search(/\S/) === indent);
 
-export const oneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
-
 /** A command ends with its line, so one that is folded without a backslash is cut off, as it would be in a shell. */
 export function stepsIn(entry: string): PrintedStep[] {
   const clauses: string[] = [];

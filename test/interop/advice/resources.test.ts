@@ -1,8 +1,11 @@
 /** The advice for problems of the resources at an embedded site. */
+import { PATIENCE } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import {} from '../chapter/hosts.ts';
+import { TIMES } from '../chapter/service-ring.ts';
 import { declareTable, type Situation, untilLeaseEnds, untilUpOnce } from './advice-table.ts';
-import { followAdvice, PATIENCE } from './follow-advice.ts';
-import { LOCAL_CONF, replaceProgram, serviceLab, STATE, TIMES } from './service-lab.ts';
+import { followAdvice } from './follow-advice.ts';
+import { LOCAL_CONF, replaceProgram, serviceLab, STATE } from './service-lab.ts';
 
 async function failTwice({ say, holder, serving }: Situation): Promise<void> {
   for (let count = 0; count < 2; count += 1) {

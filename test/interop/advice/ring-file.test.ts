@@ -1,14 +1,14 @@
 /** The advice for a ring that is managed with a file. Its arbitrator only votes. */
 import { FORMER_TIE } from '../../../core/base/unfinished-apply.ts';
-import { atLabAddresses, cloud, FILE, lyon, operate, paris } from '../apply/applied-ring.ts';
-import { hostNames } from '../chapter/hosts.ts';
-import { addresses, type DatabaseHosts, makeDatabaseHosts } from '../postgres/database-hosts.ts';
+import type { Lab } from '../../lab/lab.ts';
+import { RING_FILE } from '../../lab/ring.ts';
+import { atLabAddresses, cloud, lyon, paris, ringFileOn } from '../apply/ring-file.ts';
+import { addresses, hostNames, installedHosts, third } from '../chapter/hosts.ts';
 import { type AdviceLab, declareTable } from './advice-table.ts';
 import { followAdvice } from './follow-advice.ts';
 import { CONF, hostOf, NEW_KEY, WRONG_KEY, serviceLabOf, withReset } from './service-lab.ts';
 
-const THIRD = 'cluster3-node1';
-const fill = { FILE };
+const fill = { FILE: RING_FILE };
 const hostsByName = { paris, lyon, cloud };
 const text = atLabAddresses(`sites:
   paris: 192.0.2.1
@@ -24,11 +24,11 @@ tickets:
 `);
 
 /** The ring is set up by following the first lines of status. */
-async function fileLab(register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> {
-  const hosts = await makeDatabaseHosts(THIRD);
+async function fileLab(register: (hosts: Lab) => void): Promise<AdviceLab> {
+  const hosts = await installedHosts([...hostNames, third]);
   register(hosts);
   const lab = { ...serviceLabOf(hosts), hostOf: (member) => hostsByName[member] ?? hostOf(member) };
-  const ring = operate(hosts, [...hostNames, THIRD]);
+  const ring = ringFileOn(hosts);
   ring.save(text);
   const { invitations } = await ring.apply(paris, '', 4);
   for (const [index, host] of [lyon, cloud].entries())
@@ -55,8 +55,8 @@ declareTable([], 'the advice for a ring with a file', fileLab, {
     fill,
     provoke: async () => {
       await say(standby, 'geo booth stop');
-      operate(hosts, hostNames).save(text.replace('timeout: 4s', 'timeout: 3s'));
-      await say(holder, `geo apply ${FILE} --skip-offline`);
+      ringFileOn(hosts).save(text.replace('timeout: 4s', 'timeout: 3s'));
+      await say(holder, `geo apply ${RING_FILE} --skip-offline`);
       await say(standby, 'geo booth start');
     },
   }),
@@ -95,10 +95,10 @@ declareTable([], 'the advice for a ring with a file', fileLab, {
     fill,
     provoke: async () => {
       const start = standby === paris ? 'paris' : 'lyon';
-      operate(hosts, hostNames).save(
+      ringFileOn(hosts).save(
         `${text}  old:\n    failover: 30s\n    start-at: ${start}\n    resources:\n      - { name: other, agent: ocf:geobooth:dummy, operations: { stop: { timeout: 4s } } }\n`,
       );
-      await say(holder, `geo apply ${FILE}`);
+      await say(holder, `geo apply ${RING_FILE}`);
       // No signal hits the moment reliably, so this adds the constraint that such a run leaves behind.
       for (const site of sites)
         await say(site, `geo constraint ticket add old svc id=${FORMER_TIE}old-svc --force`);
@@ -110,13 +110,13 @@ declareTable([], 'the advice for a ring with a file', fileLab, {
     runs: 'geo apply',
     source: 'first lines',
     says: /not a member/,
-    at: THIRD,
+    at: third,
     fill,
     provoke: async () => {
-      const ring = operate(hosts, [...hostNames, THIRD]);
-      ring.save(text.replace('arbitrators:', `  nice: ${addresses[THIRD]}\narbitrators:`));
+      const ring = ringFileOn(hosts);
+      ring.save(text.replace('arbitrators:', `  nice: ${addresses[third]}\narbitrators:`));
       const { invitations } = await ring.apply(paris, '', 4);
-      await say(THIRD, 'geo join', invitations[0].invitation);
+      await say(third, 'geo join', invitations[0].invitation);
     },
     changesRing: true,
   }),

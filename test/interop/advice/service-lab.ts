@@ -1,27 +1,17 @@
 // The ring of Getting started, with a service that is a file in /run and that fails on request.
 import { existsSync } from 'node:fs';
+import type { Lab } from '../../lab/lab.ts';
+import { PATIENCE } from '../../lab/until.ts';
 import { findFaketime } from '../../support/machine.ts';
 import { runOrThrow } from '../../support/run-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { hostNames } from '../chapter/hosts.ts';
-import {
-  addresses,
-  type DatabaseHosts,
-  makeDatabaseHosts,
-  setUpRing,
-  sites,
-} from '../postgres/database-hosts.ts';
+import { addresses, hostNames, installedHosts, one, sites } from '../chapter/hosts.ts';
+import { CREATE, setUpRing, TIMES } from '../chapter/service-ring.ts';
 import { type AdviceLab, type Situation, untilUpOnce } from './advice-table.ts';
-import { PATIENCE, rootOf } from './follow-advice.ts';
 
-export const arbitrator = 'arbitrator-node';
-export const TIMES = 'expire=16 renewal-freq=5 timeout=1 retries=3';
 export const CONF = '/etc/booth/booth.conf';
 export const LOCAL_CONF = '/etc/booth/booth.local.conf';
 export const STATE = '/var/lib/geobooth/booth';
-export const CREATE =
-  'geo resource create svc ocf:geobooth:dummy state=/run/svc fail=/run/fail op stop timeout=4s monitor interval=2s --ticket db';
-export const DAEMON_PID = String.raw`$(sed -n 's/.*booth_pid=\([0-9]*\).*/\1/p' /run/booth/booth.pid)`;
 
 export const NEW_KEY =
   'booth-keygen /etc/booth/new.key && mv /etc/booth/new.key /etc/booth/booth.key';
@@ -35,13 +25,10 @@ export function hostOf(member: string): string {
   return host;
 }
 
-export function serviceLabOf(
-  hosts: DatabaseHosts,
-  members: readonly string[] = hostNames,
-): AdviceLab {
+export function serviceLabOf(hosts: Lab, members: readonly string[] = hostNames): AdviceLab {
   const serves = (site: string): boolean => {
     try {
-      return existsSync(`${rootOf(hosts, site)}/run/svc`);
+      return existsSync(hosts.host(site).pathOf('/run/svc'));
     } catch {
       return false;
     }
@@ -51,13 +38,13 @@ export function serviceLabOf(
 }
 
 export const serviceLab =
-  (options = TIMES) =>
-  async (register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> => {
-    const hosts = await makeDatabaseHosts();
+  (options = TIMES, ...further: readonly string[]) =>
+  async (register: (hosts: Lab) => void): Promise<AdviceLab> => {
+    const hosts = await installedHosts([...hostNames, ...further]);
     register(hosts);
     await setUpRing(hosts, options);
     await Promise.all(sites.map((site) => hosts.say(site, CREATE)));
-    await hosts.say(sites[0], 'geo grant db -w');
+    await hosts.say(one, 'geo grant db -w');
     return withReset(serviceLabOf(hosts));
   };
 
@@ -66,8 +53,8 @@ export async function withReset(lab: AdviceLab): Promise<AdviceLab> {
   const { hosts } = lab;
   await untilUpOnce(lab, hostNames, true);
   const onDisks = async (script: string) => {
-    for (const host of hostNames)
-      await runOrThrow('bash', ['-ec', `cd ${hosts.folderOf(host)}; ${script}`]);
+    for (const { folder } of hosts.hosts)
+      await runOrThrow('bash', ['-ec', `cd ${folder}; ${script}`]);
   };
   // The copy fails if a daemon renames a file meanwhile.
   await waitUntil(
@@ -76,10 +63,10 @@ export async function withReset(lab: AdviceLab): Promise<AdviceLab> {
     PATIENCE,
   );
   const reset = async () => {
-    await Promise.all([...hostNames, 'client'].map(hosts.cutPower));
+    await Promise.all(hosts.hosts.map((host) => host.cutPower()));
     await onDisks(`rm -r ${KEPT}; cp -a first/. .`);
-    await runOrThrow('bash', ['-ec', `cd ${hosts.folderOf('client')}; rm -r ${KEPT}`]);
-    await Promise.all([...hostNames, 'client'].map(hosts.restorePower));
+    await hosts.network.heal();
+    await Promise.all(hosts.hosts.map((host) => host.restorePower()));
   };
   return { ...lab, reset };
 }

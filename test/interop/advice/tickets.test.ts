@@ -5,19 +5,18 @@ import {
   encodeHeader,
   readJournal,
 } from '../../../core/daemon/journal/journal-format.ts';
+import { PATIENCE, untilReported, untilSaid } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { CUT, HEAL } from '../evidence/ring.ts';
-import { addresses } from '../postgres/database-hosts.ts';
+import { addresses, arbitrator } from '../chapter/hosts.ts';
 import { declareTable, type Situation, untilLeaseEnds } from './advice-table.ts';
-import { PATIENCE, readinessAt, rootOf } from './follow-advice.ts';
-import { arbitrator, serviceLab, STATE } from './service-lab.ts';
+import { serviceLab, STATE } from './service-lab.ts';
 
 const ALONE = 'geo grant db --force --without-quorum';
 
 /** Only a bug freezes a ticket, so this writes the record that such a bug leaves in the journal. */
 async function freezeTicket({ hosts, say }: Situation, host: string): Promise<void> {
   await say(host, 'geo booth stop');
-  const path = `${rootOf(hosts, host)}${STATE}/journal`;
+  const path = hosts.host(host).pathOf(`${STATE}/journal`);
   const { header, entries } = readJournal(readFileSync(path));
   const frozen = { sinceEpochMs: Date.now(), why: 'internal check failed' };
   const changed = entries.map((entry) => (entry.kind === 'ticket' ? { ...entry, frozen } : entry));
@@ -25,40 +24,21 @@ async function freezeTicket({ hosts, say }: Situation, host: string): Promise<vo
   await say(host, 'geo booth start');
 }
 
-const untilSilent = (ring: Situation, at: string, lost: string) =>
-  waitUntil(
-    `${at} to miss ${lost}`,
-    async () => (await readinessAt(ring, at)).absent.includes(addresses[lost]),
-    PATIENCE,
-  );
-
-async function runOnBothSides(ring: Situation): Promise<void> {
-  const { say, holder, standby, serving } = ring;
-  await say(standby, CUT);
-  for (const lost of [holder, arbitrator]) await untilSilent(ring, standby, lost);
+async function runOnBothSides({ hosts, say, standby, serving }: Situation): Promise<void> {
+  const repair = await hosts.network.cutOff(standby);
+  await untilReported(hosts, standby, ({ absent }) => absent.length === 2);
   await say(standby, ALONE);
   await waitUntil('the second service', () => serving().length === 2, PATIENCE);
-  await say(standby, HEAL);
+  await repair();
 }
 
 /** The standby wins the ticket while the holder is cut off, and hears of the failed stop while it still waits. */
-async function failOverWithFailedStop(ring: Situation): Promise<void> {
-  const { say, holder, standby } = ring;
-  const ticket = async () => (await readinessAt(ring, standby)).tickets[0];
+async function failOverWithFailedStop({ hosts, say, holder, standby }: Situation): Promise<void> {
   await say(holder, 'geo resource update svc op stop timeout=60s --wait && echo stop >/run/fail');
-  await waitUntil(
-    'the longer stop to be known',
-    async () =>
-      (await readinessAt(ring, standby)).findings.some(({ state }) => state === 'slow-stops'),
-    PATIENCE,
-  );
-  await say(holder, CUT);
-  await waitUntil(
-    'the election',
-    async () => (await ticket()).holder === addresses[standby],
-    PATIENCE,
-  );
-  await say(holder, HEAL);
+  await untilReported(hosts, standby, /slow-stops:/);
+  const repair = await hosts.network.cutOff(holder);
+  await untilReported(hosts, standby, ({ tickets }) => tickets[0].holder === addresses[standby]);
+  await repair();
 }
 
 declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
@@ -76,7 +56,7 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
     provoke: () => Promise.all([holder, arbitrator].map(hosts.cutPower)),
     restore: () => Promise.all([holder, arbitrator].map(hosts.restorePower)),
   }),
-  'the first lines of the last site': ({ hosts, say, holder, standby }) => ({
+  'the first lines of the last site': ({ hosts, holder, standby }) => ({
     problem: 'last-site',
     runs: 'geo grant',
     source: 'first lines',
@@ -86,7 +66,9 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
     // The network of a host outlives its processes for a while, and would refuse connections.
     provoke: () =>
       Promise.all(
-        [holder, arbitrator].map((host) => say(host, CUT).then(() => hosts.cutPower(host))),
+        [holder, arbitrator].map((host) =>
+          hosts.network.cutOff(host).then(() => hosts.cutPower(host)),
+        ),
       ),
     changesRing: true,
   }),
@@ -112,25 +94,14 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
       left: [standby, arbitrator],
       provoke: async () => {
         await say(holder, 'geo property set maintenance-mode=true --wait');
-        await waitUntil(
-          'the pause',
-          async () =>
-            (await readinessAt(ring, arbitrator)).findings.some(
-              ({ state }) => state === 'failover-paused',
-            ),
-          PATIENCE,
-        );
+        await untilReported(hosts, arbitrator, /failover-paused:/);
         await hosts.cutPower(holder);
         await untilLeaseEnds(ring, standby);
       },
       says: /only if .* is lost/,
       restore: async () => {
         await hosts.restorePower(holder);
-        await waitUntil(
-          'the daemon',
-          () => say(holder, 'geo property set maintenance-mode=false').then(() => true),
-          PATIENCE,
-        );
+        await untilSaid(hosts, holder, 'geo property set maintenance-mode=false');
       },
     };
   },
@@ -154,11 +125,7 @@ declareTable(['nft'], 'the advice for automatic tickets', serviceLab(), {
       await Promise.all([holder, arbitrator].map(hosts.cutPower));
       await say(standby, 'geo booth stop && geo booth ticket update db mode=manual');
       // The daemon refuses the new mode while the lease of the holder may last.
-      await waitUntil(
-        'the daemon',
-        () => say(standby, 'geo booth start').then(() => true),
-        PATIENCE,
-      );
+      await untilSaid(hosts, standby, 'geo booth start');
       await say(standby, 'geo grant db --force');
       await Promise.all([holder, arbitrator].map(hosts.restorePower));
     },

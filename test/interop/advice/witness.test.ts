@@ -10,20 +10,23 @@ import {
   withChanges,
   type WitnessMemory,
 } from '../../../core/ring/witness/memory.ts';
+import type { Lab } from '../../lab/lab.ts';
 import { ACCOUNT, azuriteLine, sasToken } from '../../lab/object-stores.ts';
+import { buildRing } from '../../lab/ring.ts';
+import { PATIENCE, untilSaid } from '../../lab/until.ts';
 import { storePrograms } from '../../support/machine.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { hostStore, shellLine, STORE_HOST, STORE_URL } from '../chapter/store-host.ts';
+import { addresses, installedHosts, sites } from '../chapter/hosts.ts';
+import { CREATE, TIMES } from '../chapter/service-ring.ts';
 import {
-  addresses,
-  type DatabaseHosts,
-  makeDatabaseHosts,
-  setUpRingOfSites,
-  sites,
-} from '../postgres/database-hosts.ts';
+  type HostedStore,
+  hostStore,
+  shellLine,
+  STORE_HOST,
+  STORE_URL,
+} from '../chapter/store-host.ts';
 import { type AdviceLab, declareTable, type Situation, untilUpOnce } from './advice-table.ts';
-import { PATIENCE } from './follow-advice.ts';
-import { CONF, CREATE, serviceLabOf, setClock, TIMES } from './service-lab.ts';
+import { CONF, serviceLabOf, setClock } from './service-lab.ts';
 
 const CONTAINER = `http://${addresses[STORE_HOST]}:10000/${ACCOUNT}/ring`;
 const SETTINGS = '/etc/booth/booth.witness';
@@ -32,27 +35,27 @@ const token = (days = 90, rights = 'rcwd') => sasToken(rights, Date.now() + days
 let objects = 0;
 const objectUrl = (number = objects) => `${CONTAINER}/witness${number}`;
 
-function credentials(hosts: DatabaseHosts): string {
+function credentials(hosts: Lab): string {
   const path = join(hosts.folderOf(STORE_HOST), 'azure.ini');
   writeFileSync(path, `sas_token = ${token()}\n`, { mode: 0o600 });
   return path;
 }
 
-const request = (hosts: DatabaseHosts, method: string, body?: string) =>
+const request = (hosts: Lab, method: string, body?: string) =>
   hosts.say(
     STORE_HOST,
     `curl -sSf -X ${method} -H 'x-ms-blob-type: BlockBlob' ${body === undefined ? '' : '--data-binary @-'} '${objectUrl()}?${token()}'`,
     body,
   );
 
-async function witnessLab(register: (hosts: DatabaseHosts) => void): Promise<AdviceLab> {
-  const hosts = await makeDatabaseHosts();
+async function witnessLab(register: (hosts: Lab) => void): Promise<AdviceLab> {
+  const hosts = await installedHosts();
   register(hosts);
   const store = azuriteLine({ folder: '', address: addresses[STORE_HOST], port: 10_000 });
   await hosts.say(STORE_HOST, `${shellLine(store)} >/dev/null 2>&1 </dev/null &`);
-  await setUpRingOfSites(hosts, sites, TIMES);
+  await buildRing(hosts, { sites, tickets: `db ${TIMES}` });
   const create = `curl -sSf -X PUT -d '' '${CONTAINER}?restype=container&${token()}'`;
-  await waitUntil('the store', () => hosts.say(STORE_HOST, create).then(() => true), PATIENCE);
+  await untilSaid(hosts, STORE_HOST, create);
   await hosts.say(
     sites[0],
     `geo booth witness add ${objectUrl()} --credentials ${credentials(hosts)}`,
@@ -106,12 +109,13 @@ async function outdateWitness(ring: Situation): Promise<void> {
 }
 
 /** `witness add` refuses SeaweedFS 4.09, so the object and the settings are changed as if the store had been downgraded. */
-async function useUnsafeStore(ring: Situation): Promise<void> {
+async function useUnsafeStore(ring: Situation): Promise<HostedStore> {
   const store = await hostStore(ring.hosts, storePrograms.oldSeaweed);
   const location = `${STORE_URL}/old`;
   await store.request('PUT', 'old', await changedObject(ring, (one) => ({ ...one, location })));
   const edit = `sed -i -e 's|^url = .*|url = ${location}|' -e '/^sas_token/{r ${store.credentials}' -e 'd}' ${SETTINGS}`;
   await Promise.all(sites.map((site) => ring.say(site, edit)));
+  return store;
 }
 
 declareTable(['object-stores', 'faketime'], 'the advice for a witness', witnessLab, {
@@ -184,13 +188,19 @@ declareTable(['object-stores', 'faketime'], 'the advice for a witness', witnessL
     provoke: () => outdateWitness(ring),
     ...newObject(ring),
   }),
-  'the store accepts racing writes': (ring) => ({
-    problem: 'witness-unsafe',
-    runs: 'geo booth witness add',
-    provoke: () => useUnsafeStore(ring),
-    ...newObject(ring),
-    changesRing: true,
-  }),
+  'the store accepts racing writes': (ring) => {
+    let unsafe: HostedStore;
+    return {
+      problem: 'witness-unsafe',
+      runs: 'geo booth witness add',
+      provoke: async () => (unsafe = await useUnsafeStore(ring)),
+      ...newObject(ring),
+      restore: async () => {
+        objects += 1;
+        await unsafe.remove();
+      },
+    };
+  },
   'the store is reached without TLS, and the next one refuses the time of a site': (ring) => ({
     problem: 'witness-unencrypted',
     runs: 'geo booth witness add',

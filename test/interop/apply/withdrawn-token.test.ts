@@ -1,54 +1,51 @@
 /** A token that an operator has deleted comes back only with a new invitation. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TASK_COMMAND } from '../../../core/api/task-routes.ts';
+import type { Lab } from '../../lab/lab.ts';
+import { admit, buildRing } from '../../lab/ring.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { chapterAddresses, hostNames, makeChapterHosts } from '../chapter/hosts.ts';
-import { cloud, labNeeds, lyon, operate, paris, SLOW } from './applied-ring.ts';
+import { chapterAddresses, hostNames, installedHosts, labNeeds } from '../chapter/hosts.ts';
+import { cloud, lyon, paris } from './ring-file.ts';
 
 describeWith(labNeeds, 'a ring of three sites', () => {
-  let hosts;
-  let ring: ReturnType<typeof operate<(typeof hostNames)[number]>>;
-  const [first, second, third] = [paris, lyon, cloud].map((host) => chapterAddresses[host]);
-  const admit = async (host) =>
-    ring.say(host, 'geo join', await ring.say(paris, `geo invite ${chapterAddresses[host]}`));
+  let hosts: Lab;
+  const [second, last] = [lyon, cloud].map((host) => chapterAddresses[host]);
   const hasAccess = async () => (await hosts.run(cloud, `geo booth config ${second}`)).code === 0;
-  const knownHosts = () => ring.say(cloud, 'cat /var/lib/geobooth/known-hosts.json');
+  const knownHosts = () => hosts.say(cloud, 'cat /var/lib/geobooth/known-hosts.json');
   /** What `geo apply` of release 0.6.0 asks of each site. */
   const completeTrust = (host) =>
-    ring.say(host, `geo ${TASK_COMMAND}`, '{"node":null,"task":{"kind":"complete-trust"}}');
+    hosts.say(host, `geo ${TASK_COMMAND}`, '{"node":null,"task":{"kind":"complete-trust"}}');
 
   beforeAll(async () => {
-    hosts = await makeChapterHosts();
-    ring = operate(hosts, hostNames);
-    await ring.say(paris, `geo booth setup sites ${first} ${second} ${third} tickets db`);
-    for (const host of [lyon, cloud]) await admit(host);
-  }, SLOW.timeout);
+    hosts = await installedHosts();
+    await buildRing(hosts, { sites: hostNames, tickets: 'db' });
+  });
   afterAll(() => hosts.dispose());
 
-  test('completes missing trust only on request, and logs who gets the tokens', SLOW, async () => {
-    await ring.say(cloud, `geo host deauth ${second}`);
+  test('completes missing trust only on request, and logs who gets the tokens', async () => {
+    await hosts.say(cloud, `geo host deauth ${second}`);
     const before = await knownHosts();
     await hosts.run(cloud, 'geo diff');
     expect(await knownHosts()).toBe(before);
     await completeTrust(cloud);
     expect(await hasAccess()).toBe(true);
-    expect(await ring.say(paris, 'grep tokens-sent /var/lib/geobooth/*/daemon.log')).toContain(
-      third,
+    expect(await hosts.say(paris, 'grep tokens-sent /var/lib/geobooth/*/daemon.log')).toContain(
+      last,
     );
   });
 
-  test('keeps a deleted token deleted until the member is invited again', SLOW, async () => {
-    const { tokens } = JSON.parse(await ring.say(lyon, 'geo token list --output-format json'));
-    await ring.say(lyon, `geo token delete ${tokens.find(({ user }) => user === third).id}`);
+  test('keeps a deleted token deleted until the member is invited again', async () => {
+    const { tokens } = JSON.parse(await hosts.say(lyon, 'geo token list --output-format json'));
+    await hosts.say(lyon, `geo token delete ${tokens.find(({ user }) => user === last).id}`);
     await hosts.run(cloud, 'geo export');
-    expect(await completeTrust(cloud)).toContain(`geo invite ${third}`);
+    expect(await completeTrust(cloud)).toContain(`geo invite ${last}`);
     // Now only the host that has deleted the token knows of it.
-    await ring.say(cloud, `geo host deauth ${second}`);
-    await ring.say(lyon, `geo host deauth ${third}`);
+    await hosts.say(cloud, `geo host deauth ${second}`);
+    await hosts.say(lyon, `geo host deauth ${last}`);
     for (const host of [cloud, lyon])
       expect(await completeTrust(host)).toContain('token-withdrawn');
     expect(await hasAccess()).toBe(false);
-    await admit(cloud);
+    await admit(hosts, paris, cloud);
     expect(await hasAccess()).toBe(true);
   });
 });

@@ -16,6 +16,8 @@ export interface HostedStore {
   /** Writes another file of credentials, and returns its path. */
   readonly credentialsWith: (name: string, text: string) => string;
   readonly start: () => Promise<void>;
+  /** Ends the server and deletes its data, so that another one can take its place. */
+  readonly remove: () => Promise<unknown>;
   /** Sends a signed request for an object of the bucket, and returns the answer. */
   readonly request: (method: string, key: string, body?: string) => Promise<string>;
 }
@@ -64,7 +66,10 @@ export async function hostStore(
     // SeaweedFS keeps sockets in /tmp that are named by port, so each server needs a /tmp of its own.
     const apart = `mount --bind ${folder} /mnt && mount -t tmpfs tmpfs /tmp && mkdir -p ${folder} && mount --bind /mnt ${folder} && exec "$@"`;
     const argv = ['unshare', '--mount', 'sh', '-c', apart, 'sh', ...line];
-    await hosts.run(STORE_HOST, `${shellLine(argv)} >>${folder}/store.log 2>&1 </dev/null &`);
+    await hosts.run(
+      STORE_HOST,
+      `${shellLine(argv)} >>${folder}/store.log 2>&1 </dev/null & echo $! >/run/store.pid`,
+    );
     const isWritable = async (): Promise<string> => {
       await request('PUT', '').catch(() => undefined);
       return request('PUT', 'ready', 'yes');
@@ -81,6 +86,7 @@ export async function hostStore(
     credentials: credentialsWith('witness.ini', credentialsText()),
     credentialsWith,
     start,
+    remove: () => hosts.run(STORE_HOST, `kill -9 $(cat /run/store.pid); rm -r ${folder}/store`),
     request,
   };
 }

@@ -1,17 +1,17 @@
 // What happens on the three hosts of the README: lines are typed there, and a web server follows its ticket.
 import { expect } from 'vitest';
+import type { Lab } from '../../lab/lab.ts';
+import { PATIENCE, untilSaid } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import type { ChapterHosts, HostName } from './hosts.ts';
 import { type TypedLine, yamlOf } from './typed-pages.ts';
 
-const patience = { timeoutMs: 240_000, everyMs: 500 };
 /** This folder belongs to one host, and survives a power cut. */
 const sudo = 'sudo() { "$@"; }\ncd /etc/booth\n';
 
 export type Story = ReturnType<typeof tellStory>;
 
 /** geobooth is installed on all hosts. */
-export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
+export function tellStory(hosts: Pick<Lab, 'run' | 'logs'>) {
   /** What `invite` has printed, in the order in which the hosts join. */
   const invitations: string[] = [];
   /** Asked from the arbitrator: the addresses are where clients look for them. */
@@ -21,14 +21,16 @@ export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
   };
   return {
     /** Saves the file of Getting started where lines are typed. */
-    saveRingFile: async (host: HostName): Promise<void> => {
+    saveRingFile: async (host: string): Promise<void> => {
       expect(
         (await hosts.run(host, 'cat >/etc/booth/ring.yaml', yamlOf('docs/getting-started.md')))
           .code,
       ).toBe(0);
     },
-    /** Each line must succeed. `geo apply` may wait for hosts that it has invited, and `geo diff` must show a difference. */
-    type: async (lines: readonly TypedLine[]): Promise<void> => {
+    /** Each line must succeed. `geo apply` may wait for hosts that it has invited, and `geo diff` must show a difference. Returns all that they print. */
+    type: async (lines: readonly TypedLine<string>[]): Promise<string> => {
+      expect(lines).not.toEqual([]);
+      let said = '';
       for (const { host, command } of lines) {
         const input = command.endsWith('geo join') ? invitations.shift() : '';
         const { code, stdout, stderr } = await hosts.run(host, sudo + command, input);
@@ -40,29 +42,19 @@ export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
             : 0;
         expect(code, `${host}: ${command}\n${stdout}${stderr}\n${hosts.logs(host)}`).toBe(expected);
         invitations.push(...printed);
+        said += stdout + stderr;
       }
+      return said;
     },
     untilOnlyAt: (site: 1 | 2): Promise<unknown> => {
       const pages = ['192.168.11.100', '192.168.22.100'] as const;
       const [here, there] = site === 1 ? pages : ([pages[1], pages[0]] as const);
       const isSo = async (): Promise<boolean> => (await serves(here)) && !(await serves(there));
-      return waitUntil(`the web server at site ${String(site)} alone`, isSo, patience);
+      return waitUntil(`the web server at site ${String(site)} alone`, isSo, PATIENCE);
     },
-    untilListed: (host: HostName, what: string): Promise<unknown> =>
-      waitUntil(
-        `${what} at ${host}`,
-        async () => (await hosts.run(host, 'booth list')).stdout.includes(what),
-        patience,
-      ),
+    untilListed: (host: string, what: string) =>
+      untilSaid(hosts, host, 'booth list', new RegExp(what)),
     /** Until a move home would begin. */
-    untilReady: (host: HostName): Promise<unknown> =>
-      waitUntil(
-        'site 1 to be ready for the ticket',
-        async () => {
-          const trial = 'geo move web 192.168.11.100 --dry-run';
-          return (await hosts.run(host, trial)).code === 0;
-        },
-        patience,
-      ),
+    untilReady: (host: string) => untilSaid(hosts, host, 'geo move web 192.168.11.100 --dry-run'),
   };
 }

@@ -9,8 +9,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seededRandom } from '../../../core/base/random.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { FILE, labNeeds, lyon, paris } from '../apply/applied-ring.ts';
-import { chapterAddresses, hostNames } from '../chapter/hosts.ts';
+import { buildRing, RING_FILE as FILE } from '../../lab/ring.ts';
+import { untilSaid } from '../../lab/until.ts';
+import { lyon, paris } from '../apply/ring-file.ts';
+import { chapterAddresses, hostNames, labNeeds } from '../chapter/hosts.ts';
 import {
   deckOf,
   editsFrom,
@@ -84,15 +86,15 @@ async function applyInterrupted(runner: Site, edit: Edit, fault: Fault): Promise
     await shop.nextCommit();
   if (fault !== 'Ctrl-C') {
     await shop.hosts.restorePower(victim);
-    await shop.ring.until(victim, 'geo booth health');
-    await shop.ring.until(runner, 'geo diff; test $? != 2');
+    await untilSaid(shop.hosts, victim, 'geo booth health');
+    await untilSaid(shop.hosts, runner, 'geo diff; test $? != 2');
   }
   return true;
 }
 
 /** Each ticket's programs run at its holder and nowhere else, with the parameters of the file. */
 async function expectRunning(tickets: Tickets): Promise<void> {
-  const list = await shop.ring.say(paris, 'booth list');
+  const list = await shop.hosts.say(paris, 'booth list');
   const leaders = tickets.map(({ name }) => list.match(`ticket: ${name}, leader: ([\\d.]+)`)?.[1]);
   expect(leaders, list).not.toContain(undefined);
   for (const site of sites) {
@@ -108,7 +110,7 @@ async function expectRunning(tickets: Tickets): Promise<void> {
           }[one.kind],
         );
     }
-    const found = await shop.ring.say(
+    const found = await shop.hosts.say(
       site,
       `{ pgrep -af '^side-program'; pgrep -ax mariadbd; grep -h /var/lib/shop /proc/mounts; } || :`,
     );
@@ -131,7 +133,7 @@ async function applyEdit(before: Tickets, edit: Edit, fault: Fault | null): Prom
   // A resource can only go to a ticket at the same site. Removing one and adding a similar one could be such a move.
   const swaps = edit.kinds.filter((kind) => /^(?:add|remove|rename a side resource)$/.test(kind));
   if (edit.kinds.includes('move to another ticket') || (edit.needsPrune && swaps.length > 1))
-    await shop.ring.say(
+    await shop.hosts.say(
       holder(),
       `geo booth ticket held ${before[1].name} || geo move ${before[1].name} ${chapterAddresses[holder()]}`,
     );
@@ -164,8 +166,7 @@ const evidence = (before: Tickets, edit: Edit): string =>
 describeWith([...labNeeds, 'ocf-agents', 'mariadb'], `random edits with seed ${seed}`, () => {
   beforeAll(async () => {
     shop = await makeShop();
-    await shop.ring.begin(fileText(initial), hostNames);
-    await shop.ring.apply(paris);
+    await buildRing(shop.hosts, { members: hostNames, file: fileText(initial) });
     await shop.nextCommit();
   });
   afterAll(() => shop.dispose());

@@ -3,16 +3,16 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { resolve } from 'node:path';
 import { runCommand, runOrThrow, noHurry } from '../../support/run-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { cloud, lyon, operate, paris } from '../apply/applied-ring.ts';
-import { chapterAddresses, hostNames, makeChapterHosts } from '../chapter/hosts.ts';
+import { cloud, lyon, paris, ringFileOn } from '../apply/ring-file.ts';
+import { chapterAddresses, hostNames, installedHosts } from '../chapter/hosts.ts';
 
 export const sites = [paris, lyon] as const;
 export type Site = (typeof sites)[number];
 export type Shop = Awaited<ReturnType<typeof makeShop>>;
 
 export async function makeShop() {
-  const hosts = await makeChapterHosts();
-  const ring = operate(hosts, hostNames);
+  const hosts = await installedHosts();
+  const ring = ringFileOn(hosts);
   const lab = resolve(hosts.folderOf(cloud), '../lab');
   const run = async (...[program = '', ...args]: string[]) =>
     (await runOrThrow(program, args, noHurry)).stdout.trim();
@@ -35,12 +35,12 @@ export async function makeShop() {
       await hosts.cutPower(host);
       await hosts.restorePower(host);
     }
-    await ring.say(
+    await hosts.say(
       paris,
       'mount /dev/mapper/shop /mnt && touch /mnt/is-the-volume && chown mysql: /mnt && umount /mnt',
     );
     for (const site of sites)
-      await ring.say(cloud, `write-orders ${chapterAddresses[site]} </dev/null >/dev/null 2>&1 &`);
+      await hosts.say(cloud, `write-orders ${chapterAddresses[site]} </dev/null >/dev/null 2>&1 &`);
   } catch (thrown) {
     await dispose();
     throw thrown;
@@ -69,7 +69,7 @@ export async function makeShop() {
     /** The acknowledged commits that the database at `site` lacks. */
     lostCommits: async (site: Site) => {
       const acknowledged = linesOf('acknowledged');
-      const stored = await ring.say(site, 'mariadb -N', 'select id from shop.orders');
+      const stored = await hosts.say(site, 'mariadb -N', 'select id from shop.orders');
       const ids = new Set(stored.split('\n'));
       return acknowledged.filter((id) => !ids.has(id));
     },

@@ -1,15 +1,17 @@
 /** Stock agents: Apache with its configuration on a file system that only the holder mounts, behind an address of each site. */
 import { expect } from 'vitest';
+import { outcomeOf, untilReported, untilSaid } from '../../lab/until.ts';
 import { testWith } from '../../support/requirements.ts';
-import { untilSaid } from '../chapter/say.ts';
-import { untilStatus } from '../postgres/database-hosts.ts';
-import { arbitrator, exitOf, history, needs, newRing, one, two, untilProtected } from './ring.ts';
+import { arbitrator, labNeeds, one, two } from '../chapter/hosts.ts';
+import { hostsOfTest, setUpRing, untilUpAt } from '../chapter/service-ring.ts';
+import { history, untilRecorded } from './records.ts';
 
 testWith(
-  [...needs, 'ocf-agents'],
+  [...labNeeds, 'nft', 'ocf-agents'],
   'a healthy ring shows no warning, and each mistake of an operator is noticed',
   async () => {
-    const hosts = await newRing();
+    const hosts = await hostsOfTest();
+    await setUpRing(hosts, 'expire=30 renewal-freq=5 timeout=1 retries=3');
     const volume = 'mkdir -p /var/volume /var/web && cp /etc/apache2/apache2.conf /var/volume';
     await hosts.say(
       one,
@@ -25,7 +27,7 @@ geo constraint ticket add db web; geo resource enable files; geo grant db -w`,
       'geo resource config --output-format cmd; geo constraint config --output-format cmd',
     );
     await hosts.say(two, `set -e; ${volume}\n${exported.replace('11.200', '22.200')}`);
-    await untilProtected(hosts, one);
+    await untilUpAt(hosts, one);
     await untilSaid(hosts, one, 'geo booth ticket explain db', /differs.*ip of address/);
     // Two rounds of probes must not find anything.
     await hosts.say(two, 'sleep 22');
@@ -43,8 +45,8 @@ geo constraint ticket add db web; geo resource enable files; geo grant db -w`,
       'pgrep -r RSD apache2 || mountpoint /var/web',
       /is not a mountpoint/,
     );
-    await expect.poll(() => history(hosts, arbitrator, 'ran-without-ticket')).not.toEqual([]);
-    await untilProtected(hosts, one);
+    await untilRecorded(hosts, arbitrator, 'ran-without-ticket');
+    await untilUpAt(hosts, one);
 
     expect(await hosts.say(one, 'geo resource disable address --dry-run')).toMatch(
       /Warning.*ticket db: stop website/,
@@ -55,7 +57,7 @@ geo constraint ticket add db web; geo resource enable files; geo grant db -w`,
 
     await hosts.say(two, 'geo standby');
     expect(await hosts.say(one, 'geo status')).toContain('UNPROTECTED');
-    expect(await exitOf(hosts, one, 'geo booth stop --hand-over')).toMatchObject({ code: 1 });
+    expect(await outcomeOf(hosts, one, 'geo booth stop --hand-over')).toMatchObject({ code: 1 });
     await hosts.say(two, 'geo unstandby');
     await hosts.say(one, 'geo booth stop --hand-over');
     await hosts.say(
@@ -65,7 +67,7 @@ geo constraint ticket add db web; geo resource enable files; geo grant db -w`,
 
     for (const flag of ['--dry-run', ''])
       expect(
-        await exitOf(hosts, two, `geo booth member remove ${arbitrator} ${flag}`),
+        await outcomeOf(hosts, two, `geo booth member remove ${arbitrator} ${flag}`),
       ).toMatchObject({ code: 1, text: expect.stringMatching(/db would stop.*--force/) });
     expect(await hosts.say(arbitrator, 'geo booth stop; geo booth start')).toMatch(
       /Warning.*db would stop/,
@@ -74,10 +76,12 @@ geo constraint ticket add db web; geo resource enable files; geo grant db -w`,
 );
 
 testWith(
-  [...needs, 'ocf-agents'],
+  [...labNeeds, 'nft', 'ocf-agents'],
   'a site without Apache is not ready, and a broken handler is explained',
   async () => {
-    const hosts = await newRing(
+    const hosts = await hostsOfTest();
+    await setUpRing(
+      hosts,
       'expire=30 renewal-freq=5 timeout=1 retries=3 before-acquire-handler=/var/handler',
     );
     for (const site of [one, two])
@@ -86,20 +90,20 @@ testWith(
         `printf '#!/bin/sh\\r\\n' >/var/handler; geo resource create website apache configfile=/etc/apache2/apache2.conf op stop timeout=15s --ticket db`,
       );
     const grant = `geo grant db ${one} -w`;
-    expect((await exitOf(hosts, one, grant)).text).toContain('chmod +x /var/handler');
+    expect((await outcomeOf(hosts, one, grant)).text).toContain('chmod +x /var/handler');
     await hosts.say(one, 'chmod +x /var/handler');
-    expect((await exitOf(hosts, arbitrator, grant)).text).toContain('Windows line endings');
+    expect((await outcomeOf(hosts, arbitrator, grant)).text).toContain('Windows line endings');
     for (const site of [one, two])
       await hosts.say(site, `echo '#!/bin/sh' >/var/handler; chmod +x /var/handler`);
     await hosts.say(one, grant);
 
     await hosts.say(two, 'mv /usr/sbin/apache2 /var/apache2');
-    await untilStatus(
+    await untilReported(
       hosts,
       arbitrator,
       /UNPROTECTED: cluster2-node1 is not ready: website.*program not found/,
     );
     await hosts.say(two, 'mv /var/apache2 /usr/sbin/apache2');
-    await untilStatus(hosts, arbitrator, /next: cluster2-node1/);
+    await untilReported(hosts, arbitrator, /next: cluster2-node1/);
   },
 );

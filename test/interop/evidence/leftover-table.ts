@@ -1,5 +1,6 @@
 // Takes five real services through three faults that make their agents lose track of them, while a client tries both sites.
 import { expect } from 'vitest';
+import { PATIENCE, SLOWING } from '../../lab/until.ts';
 import { apacheConfig } from '../../support/apache-config.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
@@ -12,7 +13,6 @@ export interface Ring {
 
 const DIR = '/run/svc';
 const PORT = 8080;
-const PATIENCE = { timeoutMs: 180_000, everyMs: 500 };
 const file = (path: string, text: string): string => `cat >${path} <<'END'\n${text}\nEND`;
 const heartbeat = (type: string): string => `/usr/lib/ocf/resource.d/heartbeat/${type}`;
 
@@ -22,7 +22,7 @@ if (fork) { wait; exit }
 $SIG{PIPE} = 'IGNORE';
 while (my $client = $port->accept) { <$client>; print $client "here\\n"; close $client }`;
 
-/** `processes`: a pattern for their names. */
+/** `processes`: a pattern for their names. One fault lasts for the timeout of a start, so only MariaDB gets a long one. */
 export const services = {
   nginx: {
     agent: heartbeat('nginx'),
@@ -48,6 +48,7 @@ mariadb-install-db --defaults-file=${DIR}/my.cnf --user=mysql --datadir=${DIR}/d
     parameters: `binary=/usr/sbin/mariadbd config=${DIR}/my.cnf datadir=${DIR}/data pid=${DIR}/data/main.pid socket=${DIR}/data/socket log=${DIR}/data/log`,
     pidFile: `${DIR}/data/main.pid`,
     processes: 'mariadbd',
+    startSeconds: 25,
   },
   Redis: {
     agent: heartbeat('redis'),
@@ -92,6 +93,7 @@ done`;
 
 export async function takeThroughFaults({ sites, client: asker, say }: Ring, service: Service) {
   const [[one, first], [two, second]] = sites;
+  const startSeconds = 'startSeconds' in service ? service.startSeconds : 15;
   const agent = '/usr/lib/ocf/resource.d/test/faulty';
   for (const site of [one, two])
     await say(
@@ -99,7 +101,7 @@ export async function takeThroughFaults({ sites, client: asker, say }: Ring, ser
       `set -e; rm -rf ${DIR}; mkdir -m 777 ${DIR}; echo ${service.agent} >${DIR}/agent; : >${DIR}/fault
 mkdir -p ${agent.replace(/\/\w+$/, '')}; ${file(agent, FAULTY_AGENT)}
 chmod 755 ${agent}; ${service.setUp}
-geo resource create svc ocf:test:faulty ${service.parameters} op start timeout=25s stop timeout=20s monitor interval=2s timeout=30s --ticket db`,
+geo resource create svc ocf:test:faulty ${service.parameters} op start timeout=${String(startSeconds)}s stop timeout=20s monitor interval=2s timeout=30s --ticket db`,
     );
   await say(
     asker,
@@ -125,7 +127,7 @@ geo resource create svc ocf:test:faulty ${service.parameters} op start timeout=2
     waitUntil(
       `the move to ${to}`,
       () => say(asker, `geo move db ${to} --dry-run`).then(() => true),
-      PATIENCE,
+      SLOWING,
     ).then(() => say(asker, `geo move db ${to} 2>&1; echo "exit $?"`));
   const records = async (site: string) =>
     (await say(site, 'geo history --limit 10000 --output-format json')).match(
@@ -137,7 +139,7 @@ geo resource create svc ocf:test:faulty ${service.parameters} op start timeout=2
 
   const mainPid = () =>
     waitUntil('the pid file', () => say(one, `grep . ${service.pidFile}`), PATIENCE);
-  await waitUntil('the start', () => say(one, 'geo resource status | grep Started'), PATIENCE);
+  await waitUntil('the start', () => say(one, 'geo resource status | grep Started'), SLOWING);
   const killed = (await mainPid()).trim();
   await say(one, `kill -KILL ${killed}`);
   await waitUntil('a restart', async () => (await mainPid()).trim() !== killed, PATIENCE);

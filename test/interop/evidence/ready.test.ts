@@ -1,46 +1,34 @@
 /** What a standby with stock agents lacks, and the faults that the manual's ring file detects. */
-import { expect, onTestFinished } from 'vitest';
+import { expect } from 'vitest';
+import { buildRing } from '../../lab/ring.ts';
+import { untilProtected, untilReported, untilSaid } from '../../lab/until.ts';
 import { testWith } from '../../support/requirements.ts';
-import { atLabAddresses, cloud, labNeeds, lyon, operate, paris } from '../apply/applied-ring.ts';
-import { chapterAddresses, makeHosts } from '../chapter/hosts.ts';
+import { atLabAddresses, cloud, lyon, paris } from '../apply/ring-file.ts';
+import { shareVolume } from '../apply/shared-volume.ts';
+import { hostNames, labNeeds, sites } from '../chapter/hosts.ts';
+import { hostsOfTest } from '../chapter/service-ring.ts';
 import { yamlOf } from '../chapter/typed-pages.ts';
 
-const names = [paris, lyon, cloud] as const;
-const sites = [paris, lyon] as const;
 const needs = [...labNeeds, 'ocf-agents'] as const;
 
 /** Both sites have the interface eth1, and see one disk as /dev/mapper/webdata. */
-async function newHosts() {
-  const hosts = await makeHosts(chapterAddresses, names);
-  const ring = operate(hosts, names);
-  const image = `${hosts.folderOf(cloud)}/disk`;
-  const device = await ring.say(
-    cloud,
-    `truncate -s 32M ${image} && mkfs.ext4 -q ${image} && losetup --find --show ${image}`,
-  );
-  onTestFinished(async () => {
-    await hosts.run(cloud, `losetup --detach ${device}`);
-    await hosts.dispose();
-  });
+async function startRing(file: string, atSites = 'true') {
+  const hosts = await hostsOfTest();
+  await shareVolume(hosts, 'webdata');
   for (const site of sites)
-    await ring.say(
+    await hosts.say(
       site,
-      `set -e; mkdir -p /run/dev/mapper /run/dev/shm /var/www/html; cp -a /dev/{null,zero,urandom,fd,std*} /run/dev
-cp -a ${device} /run/dev/mapper/webdata; mount --bind /run/dev /dev; mount -t sysfs sysfs /sys
+      `set -e; mkdir -p /var/www/html; mount -t sysfs sysfs /sys; ${atSites}
 ip link add eth1 type veth peer name switch; ip link set eth1 up; ip link set switch up`,
     );
-  const output = async (line: string) => {
-    const { stdout, stderr } = await hosts.run(cloud, line, '');
-    return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+  await buildRing(hosts, { members: hostNames, file: atLabAddresses(file) });
+  await untilProtected(hosts, cloud, 'paris');
+  /** Waits for the verdict, which the check must then print with this state. */
+  const expectCheck = async (state: string, verdict: string) => {
+    await untilReported(hosts, cloud, new RegExp(`^[^|]*${verdict}`));
+    await untilSaid(hosts, cloud, 'geo status --check', new RegExp(`^${state}.*${verdict}`));
   };
-  const check = () =>
-    expect.poll(() => output('geo status --check'), { timeout: 120_000, interval: 2000 });
-  const start = async (text: string) => {
-    await ring.begin(atLabAddresses(text), names);
-    await ring.apply(paris);
-    await ring.untilProtected(cloud, 'paris');
-  };
-  return { hosts, ring, output, check, start };
+  return { hosts, expectCheck };
 }
 
 const webServers = `sites: { paris: 192.0.2.1, lyon: 192.0.2.2 }
@@ -75,11 +63,9 @@ testWith(
   [...needs, 'nginx'],
   'a stopped address or volume excuses only the failures that it causes',
   async () => {
-    const { hosts, ring, check, start } = await newHosts();
     const onAddress = nginxWith('listen 198.51.100.80:8080');
-    for (const site of sites) await ring.say(site, onAddress);
-    await start(webServers);
-    await check().toMatch(/^OK.*next: lyon \(not confirmed\)/);
+    const { hosts, expectCheck } = await startRing(webServers, onAddress);
+    await expectCheck('OK', String.raw`next: lyon \(not confirmed\)`);
 
     const apache = '/etc/apache2/apache2.conf';
     for (const [fault, cause, repair] of [
@@ -88,16 +74,14 @@ testWith(
       [`echo Lisen 81 >>${apache}`, /website .*Invalid command 'Lisen'/, `sed -i '$d' ${apache}`],
       ['mv /dev/mapper/webdata /dev', /volume .*does not exist/, 'mv /dev/webdata /dev/mapper'],
     ] as const) {
-      await ring.say(lyon, fault);
-      await check().toMatch(
-        new RegExp(`^WARNING.*UNPROTECTED: lyon is not ready: ${cause.source}`),
-      );
+      await hosts.say(lyon, fault);
+      await expectCheck('WARNING', `UNPROTECTED: lyon is not ready: ${cause.source}`);
       const { code, stdout } = await hosts.run(paris, 'geo move web lyon --dry-run');
       expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining('prevented') });
-      await ring.say(lyon, repair);
+      await hosts.say(lyon, repair);
     }
-    await check().toMatch(/^OK/);
-    await ring.say(paris, 'geo move web lyon');
+    await expectCheck('OK', 'next: lyon');
+    await hosts.say(paris, 'geo move web lyon');
   },
 );
 
@@ -105,21 +89,18 @@ testWith(
   needs,
   'the ring file of the manual notices a lost link and a read-only volume',
   async () => {
-    const { ring, output, check, start } = await newHosts();
-    await start(yamlOf('docs/failover-policy.md'));
+    const { hosts, expectCheck } = await startRing(yamlOf('docs/failover-policy.md'));
 
-    await ring.say(lyon, 'ip link set switch down');
-    await check().toMatch(/^WARNING.*UNPROTECTED/);
-    await ring.say(lyon, 'ip link set switch up');
-    await check().toMatch(/^OK/);
+    await hosts.say(lyon, 'ip link set switch down');
+    await expectCheck('WARNING', 'UNPROTECTED');
+    await hosts.say(lyon, 'ip link set switch up');
+    await expectCheck('OK', 'next: lyon');
 
-    await ring.say(paris, 'mount -o remount,ro /var/www/html');
-    await ring.until(paris, 'touch /var/www/html/page && mountpoint /var/www/html');
-    await expect
-      .poll(() => output('geo history web'), { timeout: 60_000, interval: 2000 })
-      .toContain('OCF_CHECK_LEVEL=20');
+    await hosts.say(paris, 'mount -o remount,ro /var/www/html');
+    await untilSaid(hosts, paris, 'touch /var/www/html/page && mountpoint /var/www/html');
+    await untilSaid(hosts, cloud, 'geo history web', /OCF_CHECK_LEVEL=20/);
 
-    await ring.say(paris, 'ip link set switch down');
-    await check().toMatch(/web up at lyon.*UNPROTECTED/);
+    await hosts.say(paris, 'ip link set switch down');
+    await expectCheck('', 'web up at lyon.*UNPROTECTED');
   },
 );
