@@ -31,7 +31,6 @@ export const liveness: CheckerKind = {
     const tickets = automaticTickets(plan);
     const witness = createNewWitness(plan);
     const forgetfulMajority = createForgetfulMajority(plan);
-    const isOneGone = hosts.some(({ name }) => isLeaving(plan, name));
     const holdersOf = (ticket: string) =>
       hosts.filter((host) => host.resource(ticket) === 'running');
     const addressOf = (name: string): string =>
@@ -110,7 +109,7 @@ export const liveness: CheckerKind = {
       isGrantForgotten(ticket) ||
       isPastUnknown(ticket) ||
       forgetfulMajority.blocks(ticket) ||
-      witness.blocks(ticket, isOneGone);
+      witness.blocks(ticket, false);
     const judgeEnd = (): void => {
       for (const { name, prerequisite } of tickets) {
         if (book.belief(name) === 'revoked') judgeRevoked(name);

@@ -6,7 +6,7 @@ export interface NewWitness {
   readonly observe: (seen: Observation) => void;
   /**
    * A takeover needs a witness that has never acknowledged a lease of the ticket. It needs the witness if a member is
-   * missing or removed, or has lost its journal and asks all others for the last state (R15).
+   * missing, or has lost its journal and asks all others for the last state (R15).
    */
   readonly blocks: (ticket: string, isMemberMissing: boolean) => boolean;
 }

@@ -1,6 +1,6 @@
 /**
  * After a fault the service is back within the lease, the overrun that its sites declare, and an election. This is demanded
- * whenever a healthy quorum with a site is left and all other members are silent, unless failover may be paused.
+ * whenever a majority with a site can talk to each other, also in a partial partition, unless failover may be paused.
  */
 import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
@@ -19,6 +19,7 @@ import {
 } from './checker.ts';
 import { driftOf } from './drift.ts';
 import { createForgetfulMajority } from './forgetful-majority.ts';
+import { majoritiesOf, type Majority } from './majorities.ts';
 import { createNewWitness } from './new-witness.ts';
 import { createOperatorBook } from './operator-book.ts';
 import { createPauses } from './pauses.ts';
@@ -95,53 +96,44 @@ export const recovery: CheckerKind = {
     const pauses = createPauses(scene);
     const witness = createNewWitness(plan);
     const forgetful = createForgetfulMajority(plan);
-    /** The members that serve and reach each other; null: the faults in force leave no such clear picture. */
-    const healthyOnes = (): readonly ObservedHost[] | null => {
-      if (![...faults].every(({ kind }) => SILENCING.has(kind))) return null;
-      const cuts = [...faults].filter((item) => item.kind === 'cut');
-      const members = agreedMembers();
-      const serving = members.filter((host) => host.isServing());
-      const isCut = (from: string, to: string): boolean =>
-        cuts.some(
-          (cut) =>
-            (cut.from.includes(from) && cut.to.includes(to)) ||
-            (!cut.isOneWay && cut.from.includes(to) && cut.to.includes(from)),
-        );
-      const sides = serving.map(({ name }) =>
-        serving.filter((other) => !isCut(name, other.name) || !isCut(other.name, name)),
-      );
-      const side = sides.find(({ length }) => length > members.length / 2);
-      const isClosed = side?.every(({ name }) =>
-        serving.every((other) =>
-          side.includes(other)
-            ? other.name === name || !isCut(name, other.name)
-            : isCut(name, other.name) && isCut(other.name, name),
-        ),
-      );
-      return isClosed === true ? (side ?? null) : null;
-    };
-    const judge = (ticket: string, waitedMs: number): void => {
-      const healthy = healthyOnes();
-      const knows = ({ name, isSite }: ObservedHost): boolean =>
-        isSite && informed.get(ticket)?.has(name) === true;
-      if (healthy?.some(knows) !== true || book.belief(ticket) !== 'held') return;
+    /** None while a fault is in force that does more than silence a member or a link. */
+    const majorities = (): readonly Majority[] =>
+      [...faults].every(({ kind }) => SILENCING.has(kind))
+        ? majoritiesOf(agreedMembers(), [...faults])
+        : [];
+    const mayTakeOver = (ticket: string, healthy: readonly ObservedHost[]): boolean => {
       const isWhole = healthy.length === agreedMembers().length;
       // A site that was removed while it could not stop the service still pauses the failover.
       const isSiteRemoved = hosts.some(
         (host) => host.isSite && isLeaving(plan, host.name) && !healthy.includes(host),
       );
-      if ((!isWhole || isSiteRemoved) && pauses.mayBePaused(ticket, healthy)) return;
-      if (witness.blocks(ticket, !isWhole || isSiteRemoved) || forgetful.blocks(ticket)) return;
-      if (!isWhole) measure('recoveries beside a silent member', 1);
-      if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;
+      return (
+        healthy.some(({ name, isSite }) => isSite && informed.get(ticket)?.has(name) === true) &&
+        !((!isWhole || isSiteRemoved) && pauses.mayBePaused(ticket, healthy)) &&
+        !witness.blocks(ticket, !isWhole) &&
+        !forgetful.blocks(ticket)
+      );
+    };
+    const isSilent = (host: string): boolean => {
+      const heard = majorities().flatMap(({ inTouch }) => inTouch);
+      return heard.length > 0 && !heard.some(({ name }) => name === host);
+    };
+    const judge = (ticket: string, waitedMs: number): void => {
+      const majority = majorities().find(({ members }) => mayTakeOver(ticket, members));
+      if (majority === undefined || book.belief(ticket) !== 'held') return;
+      const { members, inTouch } = majority;
+      if (inTouch.length > members.length) measure('recoveries in a partial partition', 1);
+      else if (members.length < agreedMembers().length)
+        measure('recoveries beside a silent member', 1);
+      if (inTouch.some((host) => host.resource(ticket) !== 'stopped')) return;
       // After a failed demote, the holder has to stop its instance completely before it can promote it again.
-      const stopEndMs = holderStopEndMs(healthy, ticket);
+      const stopEndMs = holderStopEndMs(inTouch, ticket);
       if (stopEndMs !== null) return after(stopEndMs - nowMs(), noteChange);
       // The standby of a move whose daemon is lost ends after a fixed time.
-      if (nowMs() < standbyUntilMs && healthy.some((host) => host.isInStandby(ticket)))
+      if (nowMs() < standbyUntilMs && inTouch.some((host) => host.isInStandby(ticket)))
         return after(standbyUntilMs - nowMs(), noteChange);
       report(
-        `${ticket} runs at none of ${healthy.map(({ name }) => name).join(', ')} ${String(Math.round(waitedMs))} ms after the last fault, although they are a healthy quorum`,
+        `${ticket} runs at none of ${members.map(({ name }) => name).join(', ')} ${String(Math.round(waitedMs))} ms after the last fault, although they are a healthy quorum`,
       );
     };
     const noteChange = (): void => {
@@ -177,7 +169,7 @@ export const recovery: CheckerKind = {
       if (seen.kind === 'sent' && [...faults].some(({ kind }) => kind === 'weather'))
         delayed.add(seen.message);
       if (seen.kind !== 'arrived' || !delayed.has(seen.message)) return;
-      const healthy = healthyOnes() ?? [];
+      const healthy = majorities()[0]?.members ?? [];
       const silent = hosts.filter((host) => host.isSite && !healthy.includes(host));
       const isPassedOn = seen.message.request !== null && silent.length > 0;
       if (isPassedOn || silent.some(({ name }) => name === seen.from)) noteChange();
@@ -221,9 +213,7 @@ export const recovery: CheckerKind = {
         noteDelay(seen);
         // The stop of a silent site delays nothing, but a site that is heard keeps the gate shut until it has stopped.
         const isHeardStop =
-          seen.kind === 'resource' &&
-          seen.state === 'stopped' &&
-          healthyOnes()?.some(({ name }) => name === seen.host) !== false;
+          seen.kind === 'resource' && seen.state === 'stopped' && !isSilent(seen.host);
         if (isHeardStop || ['fault', 'process', 'asked'].includes(seen.kind)) noteChange();
       },
     };

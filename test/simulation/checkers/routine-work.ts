@@ -5,7 +5,7 @@
 import type { Observation } from '../../../site/simulation/observation.ts';
 import type { PlanItem } from '../../../site/simulation/plan.ts';
 import { isStandbyRequest, type CheckerKind } from './checker.ts';
-import { isStoreTooSlow, witnessDelayMs } from './witness-delay.ts';
+import { witnessDelayMs } from './witness-delay.ts';
 
 /** The notice of the stop, the revoke and the grant, each over a new connection and after a check of both sites; then the election and its heartbeat. */
 const ROUND_TRIPS = 14;
@@ -45,9 +45,6 @@ export const routineWork: CheckerKind = {
         if (isMoving) measure('planned moves', 1);
         holder = host;
         isMoving = false;
-      } else if (isStoreTooSlow(plan, ticket.timeoutMs)) {
-        // Such a store may cost downtime. The token is checked until the first unplanned stop.
-        if (!isMoving) isRoutine = false;
       } else if (!isMoving) report(`${host} stops ${ticket.name} during routine work: ${why}`);
       else if (state === 'stopped') awaitStart(host);
     };

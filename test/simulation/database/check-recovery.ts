@@ -57,19 +57,14 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
     if (isMarked !== true || marker === undefined) return false;
     return !peersOf(site).includes(marker.name) || book.reverted.has(marker);
   };
-  const keepsTicket = (holder: DatabaseSite, other: DatabaseSite): boolean =>
-    // failover-policy.md: the ticket stays if an operator has stopped the service, or if a resource is unmanaged.
-    isInMaintenance(holder) ||
-    suffers(world, holder, 'off') ||
-    // failover-policy.md and status.md: a holder moves the ticket only to a ready site, which must answer.
-    (hasMajority(holder) && !reach.isLinked(holder.name, other.name));
   const mayTakeOver = (site: DatabaseSite): boolean => {
     const healthy = scene.hosts.filter(({ name }) => peersOf(site).includes(name));
     const holder = world.sites.find(isGranted);
     return (
       plan.failoverSites?.includes(site.name) !== false &&
       !isInMaintenance(site) &&
-      !(holder !== undefined && keepsTicket(holder, site)) &&
+      // failover-policy.md: the ticket stays if an operator has stopped the service, or if a resource is unmanaged.
+      !(holder !== undefined && (isInMaintenance(holder) || suffers(world, holder, 'off'))) &&
       // concepts.md: failover is paused while a silent site may be unable to stop the service.
       !(
         healthy.length < reach.membersAt(site.name).length && pauses.mayBePaused(ticket, healthy)
