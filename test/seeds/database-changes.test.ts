@@ -1,7 +1,7 @@
 /** Enumerates the addition of a witness, and shows that the enumeration of it and of the changes of a database can fail. */
 import { expect, test } from 'vitest';
 import { enumerate, faults } from '../simulation/changes/database-changes.ts';
-import { loadMutant } from '../simulation/changes/mutant.ts';
+import { loadMutant } from '../simulation/mutants/build-mutant.ts';
 
 const PATIENT = { timeout: 120_000 };
 
@@ -24,8 +24,8 @@ test.each([
   {
     name: 'settings without an undo',
     file: ORDERS,
-    from: 'written !== undefined',
-    to: 'false',
+    find: 'written !== undefined',
+    replace: 'false',
     operation: 'postgres config',
     fault: 'the holder dies',
     finds: 'different settings',
@@ -33,8 +33,8 @@ test.each([
   {
     name: 'settings without an expected state',
     file: ORDERS,
-    from: '{ expected: written }',
-    to: '{}',
+    find: '{ expected: written }',
+    replace: '{}',
     operation: 'postgres config',
     fault: 'a second operation runs',
     finds: 'different settings',
@@ -42,8 +42,8 @@ test.each([
   {
     name: 'a restart without an expected role',
     file: ORDERS,
-    from: ', expectsPrimary: site === holder',
-    to: '',
+    find: ', expectsPrimary: site === holder',
+    replace: '',
     operation: 'postgres restart',
     fault: 'the holder dies, and the standby takes over',
     finds: 'has restarted the primary',
@@ -51,8 +51,8 @@ test.each([
   {
     name: 'a restart of the primary first',
     file: ORDERS,
-    from: '...standbys.map(',
-    to: '...[primary, ...standbys].map(',
+    find: '...standbys.map(',
+    replace: '...[primary, ...standbys].map(',
     operation: 'postgres restart',
     fault: 'Ctrl-C',
     finds: 'before its standby',
@@ -60,8 +60,8 @@ test.each([
   {
     name: 'poolers without an expected version',
     file: ORDERS,
-    from: ', expectedVersion: Math.max(...versions)',
-    to: '',
+    find: ', expectedVersion: Math.max(...versions)',
+    replace: '',
     operation: 'postgres pooler add',
     fault: 'a second operation runs',
     finds: 'not complete',
@@ -69,8 +69,8 @@ test.each([
   {
     name: 'a witness that is a member before the sites have its settings',
     file: WITNESS,
-    from: '...concurrently(stores),',
-    to: "{ action: { kind: 'change-members' } }, ...concurrently(stores),",
+    find: '...concurrently(stores),',
+    replace: "{ action: { kind: 'change-members' } }, ...concurrently(stores),",
     operation: 'witness add',
     fault: 'the command is killed',
     finds: 'cannot reach a witness',
@@ -78,8 +78,8 @@ test.each([
   {
     name: 'an undo that takes the settings of a voting witness',
     file: WITNESS,
-    from: 'isCreated ? {} :',
-    to: 'false ? {} :',
+    find: 'isCreated ? {} :',
+    replace: 'false ? {} :',
     operation: 'witness add, repeated',
     fault: 'the standby dies',
     finds: 'cannot reach a witness',
@@ -87,8 +87,8 @@ test.each([
   {
     name: 'a removal that begins with this host',
     file: WITNESS,
-    from: 'Number(a === self) - Number(b === self)',
-    to: 'Number(b === self) - Number(a === self)',
+    find: 'Number(a === self) - Number(b === self)',
+    replace: 'Number(b === self) - Number(a === self)',
     operation: 'witness remove, after the change of the members',
     fault: 'the command is killed',
     finds: 'not complete',

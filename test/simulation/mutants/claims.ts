@@ -216,12 +216,24 @@ const themes: Readonly<Record<string, string>> = {
   'a member that may have forgotten a promise does not vote': 'asked-without-memory',
 };
 
+const firstSeeds: Readonly<Record<string, number>> = {
+  'a live promise is not given to another member': 2,
+  'a live promise is never shortened': 2,
+  'an arbitrator neither leads nor stands for election': 2,
+  'an election is in the present term': 4,
+  'a manual ticket is granted to its leader': 6,
+  'what is granted in the cluster here has a lease': 4,
+  'no vote is given below the own term': 2,
+  'no vote is given against a live promise': 2,
+};
+
 export const claimMutants: readonly Mutant[] = claims.map(([rule, claim, ...changes]) => ({
   name: `claim-${claim.toLowerCase().replaceAll(/[^a-z]+/g, '-')}`,
   rule,
   recreates: `it is not true any more that ${claim}`,
   edits: changes.map(editOf),
   seeds: 20,
+  firstSeed: firstSeeds[claim] ?? 0,
   ...(themes[claim] === undefined ? {} : { theme: themes[claim] }),
   claim,
 }));

@@ -36,6 +36,7 @@ export const grantMutants: readonly Mutant[] = [
       },
     ],
     seeds: 20,
+    firstSeed: 9,
     checkers: ['restarts'],
   },
   {
@@ -284,6 +285,7 @@ export const grantMutants: readonly Mutant[] = [
     ],
     scenarios: ['elected-and-no-disk'],
     seeds: 15,
+    firstSeed: 12,
     theme: 'elected-and-no-disk',
     checkers: ['terms-and-votes'],
   },
@@ -317,6 +319,7 @@ export const grantMutants: readonly Mutant[] = [
     ],
     scenarios: ['holder-reboots-alone'],
     seeds: 10,
+    firstSeed: 3,
   },
   {
     name: 'unreachable-sites-not-waited-for',
@@ -406,6 +409,7 @@ export const grantMutants: readonly Mutant[] = [
     ],
     scenarios: ['told-of-a-higher-term'],
     seeds: 5,
+    firstSeed: 3,
     checkers: ['executed-once'],
   },
   {

@@ -16,6 +16,7 @@ export const historyMutants: readonly Mutant[] = [
     ],
     scenarios: ['grant-finds-nobody-first'],
     seeds: 5,
+    firstSeed: 1,
     checkers: ['terms-and-votes'],
   },
   {

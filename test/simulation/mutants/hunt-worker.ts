@@ -16,6 +16,7 @@ export interface Hunt {
   readonly scenarios: readonly string[];
   readonly theme: string | null;
   readonly seeds: number;
+  readonly firstSeed: number;
   /** null: the simulator hunts it, not the explorer. */
   readonly search: Search | null;
   /** Every seed is run, to see how many catch it; else up to the first that does. */
@@ -51,7 +52,8 @@ async function hunt(asked: Hunt): Promise<Catches> {
   if (search !== null) return huntWithExplorer(search, asked.isTraced);
   let first: Catch | null = null;
   let count = 0;
-  for (let seed = 0; seed < seeds && (areAllRun || first === null); seed += 1) {
+  for (let tried = 0; tried < seeds && (areAllRun || first === null); tried += 1) {
+    const seed = (asked.firstSeed + tried) % seeds;
     const seen = await seeSeed(seed, theme, asked);
     if (seen === null) continue;
     first ??= { seed, ...seen };

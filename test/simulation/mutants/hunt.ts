@@ -1,10 +1,8 @@
 /** Builds a mutant and hunts it in a thread of its own. */
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { buildMutant } from './build-mutant.ts';
+import type { Builder } from './build-mutant.ts';
 import type { Catches, Hunt } from './hunt-worker.ts';
-import type { Mutant } from './mutant.ts';
+import { editsOf, type Mutant } from './mutant.ts';
 
 export interface HuntReport {
   readonly mutant: Mutant;
@@ -22,10 +20,7 @@ const LONGEST_MS = 600_000;
 const LONGEST_UP_TO_MS = 1_200_000;
 
 export interface HuntPlaces {
-  /** Top of the repository. */
-  readonly root: string;
-  /** For bundles; each is removed behind its hunt. */
-  readonly folder: string;
+  readonly builder: Builder;
   readonly isTraced: boolean;
   /** As in the options. */
   readonly upTo: number | null;
@@ -33,7 +28,6 @@ export interface HuntPlaces {
 
 export async function huntMutant(mutant: Mutant, places: HuntPlaces): Promise<HuntReport> {
   const startedAtMs = performance.now();
-  const outfile = join(places.folder, `${mutant.name}.cjs`);
   const hunt = huntOf(mutant, places);
   const report = (catches: Catches | null, failure: string | null): HuntReport => ({
     mutant,
@@ -43,16 +37,14 @@ export async function huntMutant(mutant: Mutant, places: HuntPlaces): Promise<Hu
     failure,
   });
   try {
-    await buildMutant(mutant, { root: places.root, outfile });
+    const program = await places.builder.build(editsOf(mutant));
     const longestMs = hunt.areAllRun ? LONGEST_UP_TO_MS : LONGEST_MS;
-    const catches = await runHunt(outfile, hunt, longestMs);
+    const catches = await runHunt(program, hunt, longestMs);
     // A daemon that falls over is seen by anybody: that shows nothing of the rule.
     const text = catches.first?.violation.text ?? '';
     return text.includes(' crashed: ') ? report(null, text) : report(catches, null);
   } catch (thrown) {
     return report(null, thrown instanceof Error ? thrown.message : String(thrown));
-  } finally {
-    await rm(outfile, { force: true });
   }
 }
 
@@ -60,6 +52,7 @@ const huntOf = (mutant: Mutant, { isTraced, upTo }: HuntPlaces): Hunt => ({
   scenarios: mutant.scenarios ?? [],
   theme: mutant.theme ?? null,
   seeds: mutant.seeds === undefined ? 0 : (upTo ?? mutant.seeds),
+  firstSeed: mutant.firstSeed ?? 0,
   search: mutant.search ?? null,
   areAllRun: upTo !== null,
   checkers: mutant.checkers ?? null,
@@ -69,7 +62,7 @@ const huntOf = (mutant: Mutant, { isTraced, upTo }: HuntPlaces): Hunt => ({
 
 function runHunt(program: string, hunt: Hunt, longestMs: number): Promise<Catches> {
   return new Promise((resolve, reject) => {
-    const worker = new Worker(program);
+    const worker = new Worker(program, { eval: true });
     const tooLong = setTimeout(() => {
       end(() => {
         reject(new Error(`not done within ${String(longestMs / 1000)} s`));

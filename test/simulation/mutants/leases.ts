@@ -31,6 +31,7 @@ export const leaseMutants: readonly Mutant[] = [
       },
     ],
     seeds: 5,
+    firstSeed: 1,
   },
   {
     name: 'lease-from-the-resend',
@@ -90,6 +91,7 @@ export const leaseMutants: readonly Mutant[] = [
       },
     ],
     seeds: 5,
+    firstSeed: 2,
     checkers: ['mutual-exclusion'],
   },
   {
@@ -134,6 +136,7 @@ export const leaseMutants: readonly Mutant[] = [
     ],
     scenarios: ['lease-not-in-whole-seconds'],
     seeds: 10,
+    firstSeed: 3,
     theme: 'lease-not-in-whole-seconds',
     checkers: ['mutual-exclusion'],
   },
@@ -156,6 +159,7 @@ export const leaseMutants: readonly Mutant[] = [
     ],
     scenarios: ['flip'],
     seeds: 5,
+    firstSeed: 2,
   },
   {
     name: 'revoke-at-the-end',
@@ -169,6 +173,7 @@ export const leaseMutants: readonly Mutant[] = [
       },
     ],
     seeds: 5,
+    firstSeed: 1,
   },
   {
     name: 'stops-begin-at-the-end',
@@ -184,6 +189,7 @@ export const leaseMutants: readonly Mutant[] = [
     ],
     scenarios: ['stopped-by-the-end-of-the-lease', 'dead-while-it-stops'],
     seeds: 10,
+    firstSeed: 4,
     theme: 'stopped-by-the-end-of-the-lease',
   },
   {

@@ -16,6 +16,7 @@ export const machineMutants: readonly Mutant[] = [
     ],
     scenarios: ['restarted-as-it-resumes'],
     seeds: 10,
+    firstSeed: 2,
     theme: 'restarted-as-it-resumes',
   },
   {

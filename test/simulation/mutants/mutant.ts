@@ -17,6 +17,8 @@ export type Mutant = Fault & (CaughtBySeeds | CaughtByExplorer);
 interface CaughtBySeeds {
   /** Caught within so many seeds, from 0: of its theme, or else without one. */
   readonly seeds: number;
+  /** The seed that is known to catch it, where the seeds before it take long. It is tried first. */
+  readonly firstSeed?: number;
   readonly search?: never;
 }
 
@@ -24,6 +26,7 @@ interface CaughtByExplorer {
   /** The explorer finds a violation within these bounds. */
   readonly search: Search;
   readonly seeds?: never;
+  readonly firstSeed?: never;
 }
 
 interface Fault {
@@ -44,6 +47,15 @@ interface Fault {
   /** The assertion that must fail. Without it a mutant runs with all assertions off: they would see it first. */
   readonly claim?: string;
 }
+
+const withoutAssertions: Edit = {
+  file: 'core/base/assert.ts',
+  find: '  if (!condition) throw new AssertionFailure(claim);\n',
+  replace: '',
+};
+
+export const editsOf = ({ edits, claim }: Mutant): readonly Edit[] =>
+  claim === undefined ? [...edits, withoutAssertions] : edits;
 
 /** No mutant states more. */
 export const MOST_SEEDS = 20;

@@ -68,7 +68,7 @@ describe('mutants', () => {
 });
 
 /** What no edit's text can have in common with the sources. */
-const marks = ['geobooth-mutants', ...allMutants.map(({ recreates }) => recreates)];
+const marks = allMutants.map(({ recreates }) => recreates);
 
 testWith(['geobooth-build'], 'no built program contains a mutant', () => {
   const programs = readdirSync(join(root, 'dist'), { recursive: true, encoding: 'utf8' })

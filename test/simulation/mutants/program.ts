@@ -1,17 +1,16 @@
 // The program behind `npm run sim:mutants`: hunts every mutant and tells who caught it.
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { allMutants } from './all.ts';
 import { hazardRows } from '../scenarios/hazard-rows.ts';
+import { createBuilder } from './build-mutant.ts';
 import { huntMutant, type HuntReport } from './hunt.ts';
-import type { Mutant } from './mutant.ts';
+import { editsOf, type Mutant } from './mutant.ts';
 import { readOptions, usage, type MutantOptions } from './options.ts';
 import { isCaught, reportJson, reportLine, rowsText, summaryLine, traceText } from './report.ts';
 
 const EXIT_USAGE = 2;
+const WORKER = 'test/simulation/mutants/hunt-worker.ts';
 
-export async function main(root: string, argv: readonly string[]): Promise<number> {
+export async function main(argv: readonly string[]): Promise<number> {
   const options = readOptions(argv);
   if (options === 'help') {
     process.stdout.write(usage);
@@ -24,7 +23,7 @@ export async function main(root: string, argv: readonly string[]): Promise<numbe
   }
   const isText = options.outputFormat === 'text';
   const startedAtMs = performance.now();
-  const reports = await huntAll(root, asked, options, (report) => {
+  const reports = await huntAll(asked, options, (report) => {
     if (isText) process.stdout.write(`${reportLine(report)}\n${traceText(report)}`);
   });
   const wallMs = performance.now() - startedAtMs;
@@ -44,25 +43,21 @@ function named(only: readonly string[] | null): readonly Mutant[] | { readonly w
 
 /** In the order given, whichever is done first. */
 async function huntAll(
-  root: string,
   mutants: readonly Mutant[],
   { jobs, isTraced, upTo }: MutantOptions,
   onDone: (report: HuntReport) => void,
 ): Promise<readonly HuntReport[]> {
-  const folder = await mkdtemp(join(tmpdir(), 'geobooth-mutants-'));
   const reports: HuntReport[] = [];
   const waiting = [...mutants];
   const work = async (): Promise<void> => {
+    const builder = await createBuilder(WORKER, mutants.flatMap(editsOf));
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const report = await huntMutant(next, { root, folder, isTraced, upTo });
+      const report = await huntMutant(next, { builder, isTraced, upTo });
       reports.push(report);
       onDone(report);
     }
+    await builder.dispose();
   };
-  try {
-    await Promise.all(Array.from({ length: jobs }, work));
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await Promise.all(Array.from({ length: jobs }, work));
   return mutants.flatMap((mutant) => reports.filter((report) => report.mutant === mutant));
 }

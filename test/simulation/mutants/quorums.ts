@@ -15,6 +15,7 @@ export const quorumMutants: readonly Mutant[] = [
     ],
     scenarios: ['halves-of-four'],
     seeds: 10,
+    firstSeed: 4,
   },
   {
     name: 'one-list-while-members-change',
@@ -178,6 +179,7 @@ export const quorumMutants: readonly Mutant[] = [
     ],
     scenarios: ['heartbeat-for-who-forgot'],
     seeds: 20,
+    firstSeed: 19,
     theme: 'heartbeat-for-who-forgot',
     checkers: ['promises'],
   },

@@ -25,7 +25,8 @@ try {
     logLevel: 'warning',
   });
   const { main } = createRequire(import.meta.url)(outfile);
-  process.exitCode = await main(root, process.argv.slice(2));
+  process.chdir(root);
+  process.exitCode = await main(process.argv.slice(2));
 } finally {
   await rm(folder, { recursive: true, force: true });
 }

@@ -67,6 +67,7 @@ export const singleLineMutants: readonly Mutant[] = [
     ],
     scenarios: ['stale-status'],
     seeds: 10,
+    firstSeed: 5,
     theme: 'stale-status',
     checkers: ['liveness'],
   },

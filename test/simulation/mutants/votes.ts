@@ -44,6 +44,7 @@ export const voteMutants: readonly Mutant[] = [
     ],
     scenarios: ['disk-fails'],
     seeds: 10,
+    firstSeed: 4,
   },
   {
     name: 'vote-twice-in-a-term',

@@ -1,12 +1,12 @@
 /** The simulator's program for tests: bundled from the sources as they are, or with a mutant's edits. */
 import { spawn, type ChildProcessByStdio } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { allMutants } from '../mutants/all.ts';
 import { buildMutant } from '../mutants/build-mutant.ts';
-import type { Edit } from '../mutants/mutant.ts';
+import { editsOf, type Edit } from '../mutants/mutant.ts';
 
 export const root = join(import.meta.dirname, '../../..');
 
@@ -35,19 +35,19 @@ const fewDirectedPlans: Edit = {
 export async function buildProgram(mutant: string | null): Promise<BuiltProgram> {
   const folder = await mkdtemp(join(tmpdir(), 'geobooth-sim-'));
   const outfile = join(folder, 'sim.cjs');
-  const entry = 'test/simulation/program/main.ts';
-  await buildMutant({ edits: [...editsOf(mutant), fewDirectedPlans] }, { root, outfile, entry });
+  const edits = [...editsOfNamed(mutant), fewDirectedPlans];
+  await writeFile(outfile, await buildMutant('test/simulation/program/main.ts', edits));
   return {
     run: (args) => runProgram(outfile, args),
     remove: () => rm(folder, { recursive: true, force: true }),
   };
 }
 
-function editsOf(name: string | null): readonly Edit[] {
+function editsOfNamed(name: string | null): readonly Edit[] {
   if (name === null) return [];
   const mutant = allMutants.find((one) => one.name === name);
   if (mutant === undefined) throw new Error(`there is no mutant ${name}`);
-  return mutant.edits;
+  return editsOf(mutant);
 }
 
 function runProgram(path: string, args: readonly string[]): RunningProgram {

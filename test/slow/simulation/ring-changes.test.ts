@@ -1,6 +1,6 @@
 // A sample of the interruptions in test/seeds/ring-changes.test.ts, and the mutants that show that their checks can fail.
 import { expect, test } from 'vitest';
-import { loadMutant } from '../../simulation/changes/mutant.ts';
+import { loadMutant } from '../../simulation/mutants/build-mutant.ts';
 import { afterAbsence, enumerate } from '../../simulation/changes/ring-changes.ts';
 
 const LONG_MS = 600_000;
@@ -26,32 +26,32 @@ test.each([
   {
     name: 'the member does not check the expected state',
     file: 'core/daemon/http/config-files.ts',
-    from: 'if (file === now.file && running === now.running) return [];',
-    to: 'return [];',
+    find: 'if (file === now.file && running === now.running) return [];',
+    replace: 'return [];',
     scenario: ['ticket tune', 'B', SECOND],
     found: 'has lost the second change',
   },
   {
     name: 'an activation has no undo',
     file: 'core/operations/config/plan-config.ts',
-    from: 'hasAlready(member, next) ? step :',
-    to: 'true ? step :',
+    find: 'hasAlready(member, next) ? step :',
+    replace: 'true ? step :',
     scenario: ['ticket tune', 'B', 'Ctrl-C'],
     found: 'a member uses the new file',
   },
   {
     name: 'an activation needs no confirmation',
     file: 'core/operations/config/send-config.ts',
-    from: "kind === 'activate' ? { ...body, revertAfterMs } : body",
-    to: 'body',
+    find: "kind === 'activate' ? { ...body, revertAfterMs } : body",
+    replace: 'body',
     scenario: ['ticket tune', 'B', KILLED],
     found: 'nobody has confirmed',
   },
   {
     name: 'a repeated change of members is not recognised',
     file: 'core/operations/members/survey-members.ts',
-    from: 'earlier.some(lacksEdit)',
-    to: 'false',
+    find: 'earlier.some(lacksEdit)',
+    replace: 'false',
     scenario: ['member remove', 'B', KILLED],
     found: 'the repeated command fails',
   },
@@ -70,10 +70,9 @@ test(
   'a site that was away reverts a change if only revision numbers are compared',
   async () => {
     const broken = await loadMutant('test/simulation/changes/ring-changes.ts', {
-      name: 'no ancestry',
       file: 'core/operations/config/plan-versions.ts',
-      from: 'isUnknown || ',
-      to: '',
+      find: 'isUnknown || ',
+      replace: '',
     });
     expect((await broken.afterAbsence('ticket tune', 2)).losers).toEqual(['A', 'C']);
   },
