@@ -19,6 +19,17 @@ test('what is not needed for a failure is left out', async () => {
   expect(planWith(plan, kept).items.map(({ atMs }) => atMs)).toEqual([7, 31]);
 });
 
+test('a change of members is kept or dropped as a whole', async () => {
+  const step = (atMs: number): PlanItem => {
+    return { atMs, kind: 'members', host: 'A', ring: [], isReload: true, forMs: 1 };
+  };
+  const changing = { ...plan, items: [...items, step(40), step(41)] };
+  const keptFor = async (needed: number) =>
+    (await shrink(changing, (shorter) => Promise.resolve(has(shorter, needed)))).kept;
+  expect(await keptFor(41)).toEqual([40, 41]);
+  expect(await keptFor(7)).toEqual([7]);
+});
+
 test('a failure that needs nothing has an empty plan', async () => {
   expect((await shrink(plan, () => Promise.resolve(true))).kept).toEqual([]);
 });

@@ -16,9 +16,12 @@ export const planWith = (plan: Plan, kept: readonly number[]): Plan => ({
   items: plan.items.filter((_, index) => kept.includes(index)),
 });
 
-/** The keepers cannot talk to each other without this item, so the plan would fail for another reason. */
+/**
+ * Without these items the plan would fail for another reason: the keepers talk to each other only with `automate`, and half
+ * of a change of members leaves the ring split.
+ */
 const isNeeded = ({ hasDatabase, items }: Plan, index: number): boolean =>
-  hasDatabase === true && items[index]?.kind === 'automate';
+  items[index]?.kind === 'members' || (hasDatabase === true && items[index]?.kind === 'automate');
 
 /** `stillFails` must be true of the whole plan; asked at most `runsMax` times. */
 export async function shrink(
@@ -28,6 +31,9 @@ export async function shrink(
 ): Promise<Shrunk> {
   let kept: readonly number[] = plan.items.map((_, index) => index);
   let runs = 0;
+  const unchanged = kept.filter((index) => plan.items[index]?.kind !== 'members');
+  if (unchanged.length < kept.length && (await stillFails(planWith(plan, unchanged))))
+    kept = unchanged;
   let size = Math.ceil(kept.length / 2);
   while (size >= 1) {
     let isShorter = false;

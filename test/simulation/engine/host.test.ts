@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { instantOf } from '../../../core/base/instant.ts';
 import { bootMs, momentOf, wallMs } from '../../../site/simulation/engine/host-clock.ts';
-import { calmPlan } from '../program/speed.ts';
+import { planOf } from '../scenarios/plan-of.ts';
 import { configOfPlan } from '../../../site/simulation/plan-config.ts';
 import { setClockRate } from '../../../site/simulation/engine/host.ts';
 import { createRing } from '../../../site/simulation/engine/ring.ts';
 
 test('a clock that is corrected shows no step, and what waits for it comes earlier or later', () => {
-  const plan = calmPlan(1);
+  const plan = planOf({ items: [] });
   const ring = createRing({
     config: configOfPlan(plan),
     seed: 1,

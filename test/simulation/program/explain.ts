@@ -37,13 +37,22 @@ export function planText(
   ].join('\n');
 }
 
+/** One checker reports several kinds of failure, and a reduction must not drift to another one. Their first words differ. */
+const kindOf = (found: Violation | undefined): string =>
+  `${found?.checker ?? ''} ${
+    found?.text
+      .match(/\b[a-z]+\b/g)
+      ?.slice(0, 3)
+      .join(' ') ?? ''
+  }`;
+
 /** Shrinks a broken plan and plays what is left; null: nothing broke when it was run again. */
 export async function retell(story: Story): Promise<BrokenStory | null> {
   const { plan } = story;
   const first = (await runPlan(plan)).violations[0];
   const { kept } = await shrink(plan, async (shorter) => {
     const { violations } = await runPlan(shorter);
-    return violations[0]?.checker === first?.checker;
+    return kindOf(violations[0]) === kindOf(first);
   });
   const lines: TraceLine[] = [];
   const { violations } = await runPlan(planWith(plan, kept), {

@@ -22,10 +22,20 @@ export function keepSeed(path: string, keptAs: string, violation: Violation): vo
   if (!isKnown) appendFileSync(path, `${keptAs} ${foundText(violation)}\n`);
 }
 
+/** Nothing before the violation changes if the faults end just after it, and the rest of the hour only costs time. */
+function endedAfter({ atMs }: Violation, plan: Plan): Plan {
+  const savedMs = Math.max(0, plan.faultsUntilMs - Math.ceil(atMs) - 1000);
+  const faultsUntilMs = plan.faultsUntilMs - savedMs;
+  const items = plan.items.filter((item) => item.atMs < faultsUntilMs);
+  return savedMs === 0
+    ? plan
+    : { ...plan, faultsUntilMs, endsAtMs: plan.endsAtMs - savedMs, items };
+}
+
 /** Writes the plan into a file of its own; the same seed may break another promise another day. */
 export function keepPlan(seedsPath: string, keptAs: string, plan: Plan, found: Violation): void {
   const dir = join(dirname(seedsPath), PLANS_DIR);
-  const text = keptPlanText({ found: foundText(found), ...plan });
+  const text = keptPlanText({ found: foundText(found), ...endedAfter(found, plan) });
   const digest = createHash('sha256').update(text).digest('hex').slice(0, 8);
   mkdirSync(dir, { recursive: true });
   writeFileSync(join(dir, `${keptAs.replace(' ', '-')}-${digest}.json`), text);

@@ -1,5 +1,4 @@
-// The program behind `npm run sim`: seeds in numbers, one plan in full, or how fast it is.
-import { randomInt } from 'node:crypto';
+// The program behind `npm run sim`: many seeds, or one plan in full.
 import { violationLine } from '../checkers/checker.ts';
 import { tryPredictions } from '../predictions/many-predictions.ts';
 import { tryPrediction } from '../predictions/try-prediction.ts';
@@ -15,15 +14,12 @@ import { planText } from './explain.ts';
 import { keepSeed } from './keep.ts';
 import { runMany, tellBroken } from './many.ts';
 import { isPlanFile, readOptions, usage, type SimulatorOptions } from './options.ts';
-import { profileText } from './profile.ts';
-import { measureSpeed } from './speed.ts';
 import { storyOfFile, storyOfScenario, storyOfSeed, type Story } from './story.ts';
 
 const EXIT_USAGE = 2;
-const SEED_SPACE = 2 ** 32;
 
 async function main(argv: readonly string[]): Promise<number> {
-  const options = readOptions(argv, () => randomInt(SEED_SPACE));
+  const options = readOptions(argv);
   if (options === 'help') return print(usage, 0);
   if ('wrong' in options) {
     process.stderr.write(`error: ${options.wrong}\n\n${usage}`);
@@ -33,12 +29,9 @@ async function main(argv: readonly string[]): Promise<number> {
     case 'one':
       return runOne(options);
     case 'seeds':
-    case 'nightly':
       return runMany(options);
     case 'predictions':
       return runPredictions(options);
-    case 'speed':
-      return runSpeed(options.outputFormat);
   }
 }
 
@@ -62,15 +55,6 @@ async function runPredictions({
   if (outputFormat === 'json') return print(`${JSON.stringify(summary)}\n`, code);
   const told = `${String(seeds)} seeds from ${String(from)}: ${String(right)} predictions were right (${String(rightWhileAiling)} under a fault), ${String(wrong.length)} wrong; the median failover took ${(100 * medianShare).toFixed(0)} % of the predicted time`;
   return print(`${[...wrong, told].join('\n')}\n`, code);
-}
-
-async function runSpeed(outputFormat: SimulatorOptions['outputFormat']): Promise<number> {
-  const { hoursPerMinute, profile } = await measureSpeed();
-  const hours = Math.round(hoursPerMinute);
-  if (outputFormat === 'json')
-    return print(`${JSON.stringify({ hoursPerMinutePerCore: hours, profile })}\n`, 0);
-  const told = `${String(hours)} simulated hours per minute and processor`;
-  return print(`${told}; where the time goes:\n${profileText(profile)}`, 0);
 }
 
 async function runOne(options: Extract<SimulatorOptions, { mode: 'one' }>): Promise<number> {

@@ -23,12 +23,11 @@ import {
 const EXPLAINED_MAX = 3;
 const EXPLAINED_DIRECTED_MAX = 2;
 
-export type ManyOptions = Extract<SimulatorOptions, { mode: 'seeds' | 'nightly' }>;
+export type ManyOptions = Extract<SimulatorOptions, { mode: 'seeds' }>;
 
 /** Resolves with the exit code. */
 export async function runMany(options: ManyOptions): Promise<number> {
-  const { from, jobs, mode, keepIn, outputFormat } = options;
-  const count = mode === 'seeds' ? options.count : null;
+  const { from, jobs, count, theme = null, keepIn, outputFormat } = options;
   const isText = outputFormat === 'text';
   const stop = awaitInterruption({
     on: (signal, call) => process.on(signal, call),
@@ -38,14 +37,13 @@ export async function runMany(options: ManyOptions): Promise<number> {
   const startedAtMs = performance.now();
   const summary = emptySummary(from);
   const progress = createProgress(process.stderr, count);
-  const theme = mode === 'seeds' ? (options.theme ?? null) : null;
   if (theme === null)
     summary.directed = await playDirected(stop.isAsked, ({ story, violations: [first] }) => {
       if (first !== undefined) progress.say(`${story.name}: ${violationLine(first).trim()}`);
     });
   const directedMs = processorMs();
   const seeds = theme === null ? seedsFrom(from) : seedsOfTheme(theme, from);
-  let left = count ?? Infinity;
+  let left = count;
   const next = (): ThemedSeed | null => {
     if (stop.isAsked() || summary.broken.length >= BROKEN_MAX) return null;
     const { value } = seeds.next();
@@ -71,12 +69,11 @@ export async function runMany(options: ManyOptions): Promise<number> {
   await tellBroken(broken, options);
   const isSceneBroken = summary.directed.scenes.some((scene) => scene.broken !== null);
   if (broken.length > 0 || isSceneBroken) return 1;
-  return stop.isAsked() && mode === 'seeds' ? EXIT_INTERRUPTED : 0;
+  return stop.isAsked() ? EXIT_INTERRUPTED : 0;
 }
 
 function headText({ from, jobs, ...options }: ManyOptions): string {
   const head = `from seed ${String(from)}, ${String(jobs)} at a time`;
-  if (options.mode === 'nightly') return `${head}\n`;
   const theme = options.theme === undefined ? '' : ` --theme ${options.theme}`;
   return `${head}; the same again: npm run sim -- --seeds ${String(options.count)}${theme} --from ${String(from)}\n`;
 }

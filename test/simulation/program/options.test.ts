@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readOptions } from './options.ts';
 
-const read = (...argv: string[]) => readOptions(argv, () => 4711);
+const read = (...argv: string[]) => readOptions(argv);
 
 test('one plan is a seed or a directed plan, whole or some of its items', () => {
   const whole = { mode: 'one', isTraced: false, only: null, keepIn: null, outputFormat: 'text' };
@@ -22,24 +22,16 @@ test('one plan is a seed or a directed plan, whole or some of its items', () => 
   expect(read('--seed', '17', '--only', '')).toMatchObject({ only: [] });
 });
 
-test('a night begins at a random seed, a count at the first one', () => {
-  expect(read('--nightly', '--jobs', '2')).toMatchObject({ mode: 'nightly', from: 4711, jobs: 2 });
+test('many seeds begin at seed 0, and are kept only on request', () => {
   expect(read('--seeds', '20')).toMatchObject({ mode: 'seeds', from: 0, count: 20, keepIn: null });
-  expect(read('--nightly', '--keep', 'seeds.txt')).toMatchObject({ keepIn: 'seeds.txt' });
-});
-
-test('each commit has a first seed of its own, which is the same each time', () => {
-  const [one, again, other] = ['213be57', '213be57', '213be58'].map((id) =>
-    read('--seeds', '9', '--commit', id),
-  );
-  expect(one).toMatchObject({ mode: 'seeds', count: 9, from: 1_317_547_169 });
-  expect(again).toEqual(one);
-  expect(other).not.toEqual(one);
+  expect(read('--seeds', '9', '--from', '7', '--keep', 'a')).toMatchObject({
+    from: 7,
+    keepIn: 'a',
+  });
 });
 
 test.for([
-  [['--seeds', '9', '--from', '1', '--commit', 'x'], /^--commit says which seed is the first/],
-  [[], 'say what to run: --seeds COUNT, --nightly, --seed SEED, --plan NAME or --speed'],
+  [[], 'say what to run: --seeds COUNT, --seed SEED or --plan NAME'],
   [['--plan', 'no-such'], /^--plan must be one of late-acks, .*, got "no-such"$/],
   [['--plan', 'no-such.json'], '--plan: there is no file no-such.json'],
   [['--seed', '1', '--theme', 'x'], /^--theme must be one of late-acks, .*, got "x"$/],

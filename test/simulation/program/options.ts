@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { crc32 } from '../../../core/base/address.ts';
 import { outputFormatOf, type OutputFormat } from '../../support/output-format.ts';
 import { allScenarios, namedScenarios } from '../scenarios/all.ts';
 import { allScenes } from '../scenarios/scenes.ts';
@@ -16,12 +15,6 @@ export type SimulatorOptions = Output &
         readonly count: number;
         /** Only seeds of this theme; absent: the usual mix. */
         readonly theme?: string;
-        readonly jobs: number;
-        readonly keepIn: string | null;
-      }
-    | {
-        readonly mode: 'nightly';
-        readonly from: number;
         readonly jobs: number;
         /** Broken seeds are added to that file, their plans beside it; null: only told. */
         readonly keepIn: string | null;
@@ -42,7 +35,6 @@ export type SimulatorOptions = Output &
         readonly count: number;
         readonly isTraced: boolean;
       }
-    | { readonly mode: 'speed' }
   );
 
 export const isPlanFile = (plan: string): boolean => plan.endsWith('.json');
@@ -56,12 +48,10 @@ interface Output {
 
 export const usage = `\
 Usage:
-  npm run sim -- --seeds COUNT [--theme NAME] [--from SEED|--commit ID] [--jobs N] [--keep FILE]
-  npm run sim -- --nightly [--from SEED] [--jobs N] [--keep FILE]
+  npm run sim -- --seeds COUNT [--theme NAME] [--from SEED] [--jobs N] [--keep FILE]
   npm run sim -- --seed SEED [--theme NAME] [--trace] [--only ITEM,...] [--keep FILE]
   npm run sim -- --plan NAME|FILE.json [--trace] [--only ITEM,...]
-  npm run sim -- --predictions COUNT [--from SEED|--commit ID] [--trace]
-  npm run sim -- --speed
+  npm run sim -- --predictions COUNT [--from SEED] [--trace]
 
 Runs the members of a drawn ring, the shipped code, over a virtual network,
 virtual disks, clusters and clocks. Each seed stands for one hour with its own
@@ -72,11 +62,7 @@ a directed plan told otherwise. Seeds and plans replay exactly.
 Options:
   --seeds COUNT    that many seeds, one simulated hour each; and half as many of
                    themes
-  --nightly        seeds until told to stop (Ctrl-C, SIGTERM), from a random one;
-                   those under way are finished, a second Ctrl-C ends at once
   --from SEED      the first seed; default 0
-  --commit ID      the first seed comes from the id of a commit, so that each commit
-                   meets other seeds; the output says how to run them again
   --jobs N         how many at the same time; default: one a processor
   --keep FILE      adds each broken seed to FILE, with what it broke, unless it is
                    there, and in the end the plan with the fewest faults that break
@@ -97,22 +83,19 @@ Options:
                    kills the holder that many times when "geo status" calls a site
                    ready, and checks who takes over and when; with --trace, plays
                    only the first seed
-  --speed          simulated hours per minute, on a calm ring of three, and
-                   which functions take the time
   --output-format text|json
   -h, --help       this help
 
 Exit codes:
-  0  no promise was broken; with --nightly, until it was told to stop
+  0  no promise was broken
   1  some were: each seed is named as it is found and the others go on, until
      ${String(BROKEN_MAX)} are broken; in the end the first are told with the rule, the fewest
      faults that break it, its trace, and the command that keeps it as a test
   2  the arguments are wrong
-  130  told to stop before all of --seeds were run; or twice
+  130  interrupted; Ctrl-C finishes the seeds under way, a second one ends at once
 
 Examples:
   npm run sim -- --seeds 2000
-  npm run sim -- --nightly --keep test/simulation/seeds.txt
   npm run sim -- --seed 17 --trace
   npm run sim -- --plan late-acks --trace
   npm run sim -- --theme late-acks --seed 3 --trace
@@ -121,16 +104,13 @@ Examples:
 /** Reads the arguments; text: what is wrong with them. */
 export function readOptions(
   argv: readonly string[],
-  randomSeed: () => number,
 ): SimulatorOptions | 'help' | { readonly wrong: string } {
   try {
     const { values } = parseArgs({
       args: [...argv],
       options: {
         seeds: { type: 'string' },
-        nightly: { type: 'boolean', default: false },
         from: { type: 'string' },
-        commit: { type: 'string' },
         jobs: { type: 'string' },
         keep: { type: 'string' },
         seed: { type: 'string' },
@@ -139,7 +119,6 @@ export function readOptions(
         trace: { type: 'boolean', default: false },
         only: { type: 'string' },
         predictions: { type: 'string' },
-        speed: { type: 'boolean', default: false },
         'output-format': { type: 'string', default: 'text' },
         help: { type: 'boolean', short: 'h', default: false },
       },
@@ -147,26 +126,24 @@ export function readOptions(
     if (values.help) return 'help';
     const outputFormat = outputFormatOf(values['output-format']);
     const jobs = whole('jobs', values.jobs ?? String(availableParallelism()), 1);
-    if (values.speed) return { mode: 'speed', outputFormat };
     const what = oneOf(values);
     if (what !== null) {
       const only = values.only === undefined ? null : placesIn(values.only);
       const keepIn = values.keep ?? null;
       return { mode: 'one', what, isTraced: values.trace, only, keepIn, outputFormat };
     }
-    const from = firstSeed(values);
+    const from = whole('from', values.from ?? '0', 0);
     if (values.predictions !== undefined) {
       const count = whole('predictions', values.predictions, 1);
-      return { mode: 'predictions', from: from ?? 0, count, isTraced: values.trace, outputFormat };
+      return { mode: 'predictions', from, count, isTraced: values.trace, outputFormat };
     }
     const many = { jobs, keepIn: values.keep ?? null, outputFormat };
-    if (values.nightly) return { mode: 'nightly', from: from ?? randomSeed(), ...many };
     if (values.seeds === undefined)
       return {
-        wrong: 'say what to run: --seeds COUNT, --nightly, --seed SEED, --plan NAME or --speed',
+        wrong: 'say what to run: --seeds COUNT, --seed SEED or --plan NAME',
       };
     const count = whole('seeds', values.seeds, 1);
-    return { mode: 'seeds', from: from ?? 0, count, ...themeIn(values), ...many };
+    return { mode: 'seeds', from, count, ...themeIn(values), ...many };
   } catch (thrown) {
     return { wrong: thrown instanceof Error ? thrown.message : String(thrown) };
   }
@@ -174,13 +151,6 @@ export function readOptions(
 
 const themeIn = ({ theme }: OneValues) =>
   theme === undefined ? {} : { theme: planNamed('theme', theme) };
-
-function firstSeed({ from, commit }: { readonly from?: string; readonly commit?: string }) {
-  if (commit === undefined) return from === undefined ? null : whole('from', from, 0);
-  if (from !== undefined)
-    throw new Error('--commit says which seed is the first one, as --from does');
-  return crc32(new TextEncoder().encode(commit));
-}
 
 /** Nothing between commas: none of them, for a plan that needs no fault to break. */
 const placesIn = (text: string): number[] =>

@@ -12,10 +12,9 @@ export interface Progress {
   readonly end: () => void;
 }
 
-/** `wanted` null: there is no end to it. */
 export function createProgress(
   out: Pick<NodeJS.WriteStream, 'isTTY' | 'write'>,
-  wanted: number | null,
+  wanted: number,
 ): Progress {
   const clearing = out.isTTY ? '\r\x1b[K' : '';
   let pauseMs = FIRST_PAUSE_MS;

@@ -63,8 +63,8 @@ const hoursPerMinute = ({ simulatedMs, busyMs }: Summary): number =>
   simulatedMs / HOUR_MS / (busyMs / 60_000);
 
 /** One line while it runs. */
-export const progressText = (summary: Summary, wanted: number | null): string =>
-  `${String(summary.seeds || summary.themed)}${wanted === null ? '' : ` of ${String(wanted)}`} seeds, ` +
+export const progressText = (summary: Summary, wanted: number): string =>
+  `${String(summary.seeds || summary.themed)} of ${String(wanted)} seeds, ` +
   `${years(summary)} simulated, ${String(summary.broken.length)} broken, ` +
   `${(summary.wallMs / 1000).toFixed(0)} s`;
 

@@ -1,10 +1,11 @@
-/** Runs `npm run sim -- --nightly` as a process. It continues until it receives a signal, then prints a summary. */
+/** Runs `npm run sim` as a process, and interrupts it. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { waitUntil } from '../support/wait-until.ts';
 import { readKeptPlan } from '../simulation/kept-plan.ts';
+import { runPlan } from '../simulation/run-seed.ts';
 import { planOfSeed } from '../simulation/themed-seed.ts';
 import { buildProgram, root, type RunningProgram } from '../simulation/program/built-program.ts';
 import { awaitInterruption } from '../simulation/program/interruption.ts';
@@ -33,21 +34,23 @@ async function runUntilStopped(
   }
 }
 
-const progress = /^\d+ seeds, \d+\.\d hours \(\d\.\d{4} years\) simulated, \d+ broken, \d+ s$/m;
+const MANY = ['--seeds', '100000'];
+const progress =
+  /^\d+ of 100000 seeds, \d+\.\d hours \(\d\.\d{4} years\) simulated, \d+ broken, \d+ s$/m;
 
-test('nightly: prints progress, and reports the simulated time and no violations when stopped', async () => {
-  const { code, out } = await runUntilStopped(['--nightly', '--from', '4000'], (run) =>
+test('a run prints its progress, and when interrupted the simulated time and no violations', async () => {
+  const { code, out } = await runUntilStopped([...MANY, '--from', '4000'], (run) =>
     progress.test(run.err()),
   );
-  expect(code).toBe(0);
-  expect(out).toMatch(/^from seed 4000, 1 at a time\n/);
+  expect(code).toBe(130);
+  expect(out).toMatch(/^from seed 4000, 1 at a time; /);
   expect(out).toMatch(/^directed plans: \d+$/m);
   expect(out).toMatch(/^seeds 4000 to \d+: \d+ seeds, .* years\) simulated in \d+ s$/m);
   expect(out).toMatch(/^processor time: \d+\.\d minutes, /m);
   expect(out).toContain('violations: none\n');
 });
 
-test('nightly: reports a failing seed, continues, and saves the seed and its reduced plan', async ({
+test('a run reports a failing seed, continues, and saves the seed and its reduced plan', async ({
   onTestFinished,
 }) => {
   const folder = mkdtempSync(join(tmpdir(), 'geobooth-kept-'));
@@ -55,7 +58,7 @@ test('nightly: reports a failing seed, continues, and saves the seed and its red
   const path = join(folder, 'seeds.txt');
   const named = /^seed \d+: \d+\.\d{3} VIOLATION/gm;
   const { code, out, err } = await runUntilStopped(
-    ['--nightly', '--from', '1', '--keep', path],
+    [...MANY, '--from', '1', '--keep', path],
     (run) => (run.err().match(named)?.length ?? 0) > 1,
     { mutant: 'revoke-at-the-end', signal: 'SIGINT' },
   );
@@ -76,16 +79,12 @@ test('nightly: reports a failing seed, continues, and saves the seed and its red
   const drawn = planOfSeed({ seed: Number(first), theme: null });
   expect(found).toMatch(/^[a-z-]+: ./);
   expect(items.length).toBeLessThan(drawn.items.length);
-  expect({ ...rest, items: drawn.items }).toEqual(drawn);
+  expect(rest.faultsUntilMs).toBeLessThan(drawn.faultsUntilMs);
+  expect(drawn).toMatchObject({ seed: rest.seed, hosts: rest.hosts, tickets: rest.tickets });
+  // Without the mutant, the plan passes.
+  const { violations } = await runPlan({ ...rest, items });
+  expect(violations).toEqual([]);
   expect(drawn.items).toEqual(expect.arrayContaining([...items]));
-});
-
-test('an interrupted run with --seeds exits with 130', async () => {
-  const { code, out } = await runUntilStopped(['--seeds', '100000'], (run) =>
-    run.out().includes('from seed'),
-  );
-  expect(code).toBe(130);
-  expect(out).toContain('violations: none\n');
 });
 
 test('a second signal exits immediately, but a Ctrl-C that npm also forwards counts once', () => {
