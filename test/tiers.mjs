@@ -16,14 +16,12 @@ export const tiers = {
       workers: 3,
       isolate: false,
       first: [
-        'kept-plans',
         'directed-plans',
         'hand-overs',
         'apply-steps',
         'last-resorts',
         'guard',
         'run-pacemaker',
-        'worst-day',
       ],
     },
     released: {
@@ -39,7 +37,12 @@ export const tiers = {
   },
   /** `npm run test:release`, in which each suite is a part. */
   release: {
-    seeds: { folder: 'test/seeds', workers: '100%' },
+    seeds: {
+      folder: 'test/seeds',
+      workers: '100%',
+      isolate: false,
+      first: ['kept-seeds', 'apply-steps', 'kept-plans'],
+    },
     fuzz: { folder: 'test/fuzz', workers: 1 },
     oracles: { folder: 'test/interop/oracles', workers: '100%' },
     processes: { folder: 'test/processes', workers: 3 },

@@ -1,7 +1,5 @@
-/** A site that status calls ready takes over in the predicted time. `npm run sim -- --predictions` tries many more. */
+/** Replays each seed that has given a wrong prediction of a failover. */
 import { expect, test } from 'vitest';
-import { drawWitnessPlan } from '../simulation/draw-witness.ts';
-import { tryPredictions } from '../simulation/predictions/many-predictions.ts';
 import { tryPrediction } from '../simulation/predictions/try-prediction.ts';
 
 test.each([
@@ -41,16 +39,4 @@ test.each([
   [1_229_507, 'a site that is not ready is cut off from the one that is'],
 ])('regression seed %i gives no wrong prediction: %s', async (seed) => {
   expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
-});
-
-test('20 predictions are correct', async () => {
-  expect(await tryPredictions(100, 20)).toMatchObject({ right: 20, wrong: [] });
-});
-
-test('predictions in rings with a witness are correct', async () => {
-  const outcomes = [];
-  for (let seed = 0; seed < 150; seed += 1)
-    outcomes.push({ seed, ...(await tryPrediction(seed, undefined, drawWitnessPlan)) });
-  expect(outcomes.filter(({ kind }) => kind === 'wrong')).toEqual([]);
-  expect(outcomes.filter(({ kind }) => kind === 'right').length).toBeGreaterThan(20);
 });

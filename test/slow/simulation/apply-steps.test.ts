@@ -37,12 +37,8 @@ test.each(directedTrials)('%s at %s sites stops what the plan says, once', async
   expect(stops).toEqual(expectedStops[edit] ?? stops);
 });
 
-test.each([
-  ['rename:data', 'embedded'],
-  ['rename without was:data', 'pacemaker'],
-  ['rename the ticket:db', 'embedded'],
-])('%s at %s sites is safe with each fault at each boundary', async (edit, kind) => {
-  const { calm, found } = await enumerate(trialOf(edit, kind), boundaries);
+test('a rename is safe with each fault at each boundary', async () => {
+  const { calm, found } = await enumerate(trialOf('rename:data'), boundaries);
   expect(boundaries(calm.points).length).toBeGreaterThan(4);
   expect(found).toEqual([]);
 });

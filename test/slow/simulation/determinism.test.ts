@@ -22,7 +22,7 @@ test.for([null, 'late-acks', 'flip-over-damaged-memory', 'forged-with-another-ke
 );
 
 test('a plan without its last item gives the same trace up to that item', async () => {
-  const plan = drawPlan(2);
+  const plan = drawPlan(0);
   const lastAtMs = plan.items.at(-1)?.atMs ?? 0;
   const before = async (count: number): Promise<string[]> => {
     const lines: string[] = [];

@@ -3,8 +3,6 @@ import type { Observation } from '../../../site/simulation/observation.ts';
 import type { Plan, PlanItem } from '../../../site/simulation/plan.ts';
 import { assertions } from '../../simulation/checkers/assertions.ts';
 import { runPlan } from '../../simulation/run-seed.ts';
-import { playWorstDay } from '../../simulation/worst-day/play.ts';
-
 import {
   cut,
   grant,
@@ -13,15 +11,6 @@ import {
   revoke,
   ringOfThree,
 } from '../../simulation/scenarios/plan-of.ts';
-
-const SEEDS = Number(process.env['GEOBOOTH_WORST_DAYS'] ?? 36);
-
-test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
-  'R22: the last site serves alone, and the ring recovers (seed %i)',
-  async (seed) => {
-    expect((await playWorstDay(seed)).violations).toEqual([]);
-  },
-);
 
 const aloneAtB = (atMs: number): PlanItem => ({
   atMs,

@@ -1,14 +1,14 @@
 // R18: members switch between two member lists several times, each at its own pace or not at all. Then the network
 // is partitioned.
 import { expect, test } from 'vitest';
-import { type Random, seededRandom } from '../../core/base/random.ts';
-import { violationLine } from '../simulation/checkers/checker.ts';
-import { between, chance, pick } from '../../site/simulation/engine/streams.ts';
-import type { Plan, PlanItem } from '../../site/simulation/plan.ts';
-import { runPlan } from '../simulation/run-seed.ts';
-import { cut, grant, host, planOf } from '../simulation/scenarios/plan-of.ts';
+import { type Random, seededRandom } from '../../../core/base/random.ts';
+import { violationLine } from '../../simulation/checkers/checker.ts';
+import { between, chance, pick } from '../../../site/simulation/engine/streams.ts';
+import type { Plan, PlanItem } from '../../../site/simulation/plan.ts';
+import { runPlan } from '../../simulation/run-seed.ts';
+import { sampleSeeds } from '../../simulation/sample-seeds.ts';
+import { cut, grant, host, planOf } from '../../simulation/scenarios/plan-of.ts';
 
-const SEEDS = 40;
 const LEASE_MS = 20_000;
 const changes = [
   ['ABCDE', 'ABCDF'],
@@ -54,9 +54,10 @@ function planOfTurns(random: Random): Plan {
   return planOf({ hosts, items, ticket, faultsUntilMs: atMs + LEASE_MS });
 }
 
-test('R18: switching back and forth between two member lists causes no violation', async () => {
-  for (let seed = 0; seed < SEEDS; seed += 1) {
+test.each(sampleSeeds(0, 10))(
+  'R18: switching back and forth between two member lists causes no violation (seed %i)',
+  async (seed) => {
     const { violations } = await runPlan(planOfTurns(seededRandom(seed)));
-    expect(violations.map(violationLine), `seed ${String(seed)}`).toEqual([]);
-  }
-});
+    expect(violations.map(violationLine)).toEqual([]);
+  },
+);

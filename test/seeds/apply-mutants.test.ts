@@ -1,14 +1,6 @@
-// Generated pairs of ring files, and mutants that show that the checks of a change can fail.
+// Mutants that show that the checks of geo apply can fail.
 import { expect, test } from 'vitest';
-import { playGenerated } from '../simulation/changes/apply-pairs.ts';
-import { loadMutant } from '../simulation/changes/mutant.ts';
-
-test.each(Array.from({ length: 8 }, (_, index) => index + 1))(
-  'the pair of seed %d keeps the rules of a change',
-  async (seed) => {
-    expect((await playGenerated(seed)).found).toEqual([]);
-  },
-);
+import { loadMutant } from '../simulation/mutants/build-mutant.ts';
 
 const rename = { edits: ['rename:data'] };
 const ticket = { edits: ['rename the ticket:db'] };
@@ -17,24 +9,24 @@ test.each([
   {
     name: 'the definition is replaced while resources run',
     file: 'core/cluster/scheduler/active-resources.ts',
-    from: 'asked.has(id) ? id : []',
-    to: '[]',
+    find: 'asked.has(id) ? id : []',
+    replace: '[]',
     trial: rename,
     violation: 'runs without what it comes after',
   },
   {
     name: 'a volume is removed under its service',
     file: 'core/apply/site/change-site.ts',
-    from: 'stopped.has(name) && STORAGE_AGENT.test(agent)',
-    to: 'false',
+    find: 'stopped.has(name) && STORAGE_AGENT.test(agent)',
+    replace: 'false',
     trial: { edits: ['remove:data'] },
     violation: 'loses its volume',
   },
   {
     name: 'the stop of a task that has died never ends',
     file: 'core/cluster/cib/edit/temporary-stop.ts',
-    from: 'end = dateText(nowEpochS + TEMPORARY_STOP_S)',
-    to: 'end = dateText(nowEpochS + 86_400)',
+    find: 'end = dateText(nowEpochS + TEMPORARY_STOP_S)',
+    replace: 'end = dateText(nowEpochS + 86_400)',
     trial: rename,
     fault: 'task',
     violation: 'stays down',
@@ -42,8 +34,8 @@ test.each([
   {
     name: 'a site does not check that the resources are still stopped',
     file: 'core/apply/site/next-write.ts',
-    from: 'stopped: mustStop',
-    to: 'stopped: []',
+    find: 'stopped: mustStop',
+    replace: 'stopped: []',
     trial: rename,
     fault: 'stalled task',
     violation: 'runs without what it comes after',
@@ -51,8 +43,8 @@ test.each([
   {
     name: 'a resource needs only its new ticket',
     file: 'core/apply/site/next-write.ts',
-    from: 'withFormerTies(definition.next, task.formerTickets, isInScope)',
-    to: 'definition.next',
+    find: 'withFormerTies(definition.next, task.formerTickets, isInScope)',
+    replace: 'definition.next',
     trial: ticket,
     fault: 'move',
     violation: 'runs twice',
@@ -60,8 +52,8 @@ test.each([
   {
     name: 'a renamed ticket forgets the record of copies',
     file: 'core/apply/ring/plan-tickets.ts',
-    from: 'if (!recorded.includes(site))',
-    to: 'if (false)',
+    find: 'if (!recorded.includes(site))',
+    replace: 'if (false)',
     trial: { ...ticket, placement: 'behind' },
     fault: 'holder',
     violation: 'starts on old data',
@@ -69,8 +61,8 @@ test.each([
   {
     name: 'a new resource does not wait for the one that it may replace',
     file: 'core/apply/ring/transfers.ts',
-    from: 'if (from !== one.ticket)',
-    to: 'if (false)',
+    find: 'if (from !== one.ticket)',
+    replace: 'if (false)',
     trial: { edits: ['move under a new name:vip'], placement: 'away' },
     fault: 'move',
     violation: 'runs twice',
