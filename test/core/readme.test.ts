@@ -189,8 +189,9 @@ describe('names that the manual explains', () => {
       .flatMap((path) => (/^core\/base\/(?:cluster-)?codes\.ts$/.test(path) ? [] : read(path)))
       .join();
     // The codes of files are composed of the kind of file and a reason.
+    const quoted = new Set(text.match(/(?<=')[a-z][a-z\d-]*(?=')/g));
     const isUsed = (code: string): boolean =>
-      text.includes(`'${code}'`) ||
+      quoted.has(code) ||
       new RegExp(`failed\\(\\s*'${code.replace(/^(?:config|authfile)-/, '')}'`).test(text) ||
       code === 'cib-file-corrupt';
     expect(listed.filter((code) => !isUsed(code))).toEqual([]);

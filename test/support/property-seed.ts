@@ -1,8 +1,8 @@
-// Gives all property tests the same inputs in every run. GEOBOOTH_PROPERTY_SEED selects other inputs.
+// Gives all property tests the same inputs in every run. GEOBOOTH_SEED selects other inputs.
 import fc from 'fast-check';
 
-const seed = process.env['GEOBOOTH_PROPERTY_SEED'] ?? '1';
+const seed = process.env['GEOBOOTH_SEED'] ?? '1';
 if (!/^-?\d{1,10}$/.test(seed))
-  throw new Error(`GEOBOOTH_PROPERTY_SEED must be an integer of up to ten digits, not "${seed}"`);
+  throw new Error(`GEOBOOTH_SEED must be an integer of up to ten digits, not "${seed}"`);
 
 fc.configureGlobal({ seed: Number(seed) });

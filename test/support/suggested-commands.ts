@@ -36,15 +36,14 @@ function commandsIn(text: string): Mention[] {
     }));
 }
 
-function stringsIn(node): string[] {
-  if (node === null || typeof node !== 'object') return [];
-  const own =
-    node.type === 'TemplateLiteral'
-      ? [node.quasis.map(({ value }) => value.cooked).join(VALUE)]
-      : node.type === 'JSXText' || (node.type === 'Literal' && typeof node.value === 'string')
-        ? [node.value]
-        : [];
-  return [...own, ...Object.values(node).flatMap(stringsIn)];
+function stringsIn(node, found: string[] = []): string[] {
+  if (node === null || typeof node !== 'object') return found;
+  if (node.type === 'TemplateLiteral')
+    found.push(node.quasis.map(({ value }) => value.cooked).join(VALUE));
+  if (node.type === 'JSXText' || (node.type === 'Literal' && typeof node.value === 'string'))
+    found.push(node.value);
+  for (const key in node) stringsIn(node[key], found);
+  return found;
 }
 
 /** Those in string literals. Comments are not shown to users. */

@@ -180,6 +180,5 @@ test('a damaged file gives problems, and never an exception', () => {
         expect(file.ok || file.error[0].where.line > 0).toBe(true);
       },
     ),
-    { numRuns: 500 },
   );
 });

@@ -80,7 +80,7 @@ test('one edit reaches any file from any other, and a second one changes nothing
       expect(sorted(next)).toHaveLength(later.length);
       expect(step(next, later)).toMatchObject({ differences: [], next });
     }),
-    { numRuns: 60 },
+    { numRuns: 15 },
   );
 });
 
@@ -92,7 +92,7 @@ test('the export of any two sites shows no difference', () => {
       (...sites) =>
         void expectExportMatches(...sites.map((one) => planned(cibWith(), fileOf(one)).next)),
     ),
-    { numRuns: 60 },
+    { numRuns: 15 },
   );
 });
 

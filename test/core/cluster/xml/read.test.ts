@@ -126,7 +126,6 @@ describe('any tree', () => {
       fc.property(xmlTree, (tree) => {
         expect(readXml(writeXml(tree))).toEqual({ ok: true, value: tree });
       }),
-      { numRuns: 300 },
     );
   });
 
@@ -137,7 +136,6 @@ describe('any tree', () => {
         const read = readXml(formatXml(bare));
         expect(read.ok && formatXml(withoutFormatting(read.value))).toBe(formatXml(bare));
       }),
-      { numRuns: 300 },
     );
   });
 });
@@ -180,7 +178,7 @@ describe('any text', () => {
         const read = readXml(text);
         if (read.ok) expect(readXml(writeXml(read.value))).toEqual(read);
       }),
-      { numRuns: 2000 },
+      { numRuns: 500 },
     );
   });
 

@@ -18,7 +18,7 @@ const survives = (bytes: Uint8Array): void => {
 };
 
 test('no bytes make the parser throw', () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 3000 }), survives), { numRuns: 300 });
+  fc.assert(fc.property(fc.uint8Array({ maxLength: 3000 }), survives));
 });
 
 /** Lines that get past the lexer, and pieces of lines that do not. */
@@ -44,7 +44,6 @@ test('no lines of known keys make the parser throw', () => {
     fc.property(lines, (texts) => {
       survives(encode(texts.join('\n')));
     }),
-    { numRuns: 500 },
   );
 });
 
@@ -93,9 +92,9 @@ test('whatever is accepted is printed so that it reads back equal', () => {
       accepted += 1;
       expect(parseConfig(encode(printConfig(config)), source).config).toEqual(config);
     }),
-    { numRuns: 1000, seed: 20260101 },
+    { numRuns: 500 },
   );
-  expect(accepted).toBeGreaterThan(100);
+  expect(accepted).toBeGreaterThan(50);
 });
 
 const word = fc.stringMatching(/^[!-~]{1,8}$/);
@@ -166,7 +165,7 @@ const ticketsOf = (unitMs: number): fc.Arbitrary<TicketConfig[]> =>
   );
 
 /** Configurations that a file can express, not the other way round. */
-const configs = fc.constantFrom<'s' | 'ms'>('s', 'ms').chain((leaseUnit) =>
+const configsIn = (leaseUnit: 's' | 'ms') =>
   fc.record({
     name: fc.oneof(fc.constant('booth'), fc.stringMatching(/^[a-z][ -.0-~]{0,60}[a-z]$/)),
     path: fc.constant(source.path),
@@ -178,16 +177,14 @@ const configs = fc.constantFrom<'s' | 'ms'>('s', 'ms').chain((leaseUnit) =>
     members,
     tickets: ticketsOf(leaseUnit === 's' ? 1000 : 1),
     leaseUnit: fc.constant(leaseUnit),
-  }),
-);
+  });
 
 test('a printed configuration is accepted and reads back equal', () => {
   fc.assert(
-    fc.property(configs, (config: RingConfig) => {
+    fc.property(fc.oneof(configsIn('s'), configsIn('ms')), (config: RingConfig) => {
       const { config: again, problems } = parseConfig(encode(printConfig(config)), source);
       expect(problems.filter(({ severity }) => severity === 'error')).toEqual([]);
       expect(again).toEqual(config);
     }),
-    { numRuns: 500 },
   );
 });

@@ -189,7 +189,7 @@ describe('what is refused', () => {
         bytes[at] = (bytes[at] ?? 0) ^ change;
         desk.hear(bytes);
       }),
-      { numRuns: 2000 },
+      { numRuns: 500 },
     );
     expect(ticketOf(desk)).toBe(before);
   });

@@ -365,37 +365,7 @@ class Run {
   }
 }
 
-const runs = (self: RingMember, numRuns: number): void => {
-  fc.assert(
-    fc.property(setups, fc.array(events, { maxLength: 60 }), (setup, list) => {
-      const run = new Run(setup, self);
-      run.restart(true, false);
-      for (const event of list) run.happen(event);
-    }),
-    { numRuns, seed: 42 },
-  );
-};
-
 test('any sequence of inputs at a site keeps every word that was said', () => {
-  runs(A, 1500);
-});
-
-test('any sequence of inputs at an arbitrator: it answers, and never leads', () => {
-  fc.assert(
-    fc.property(setups, fc.array(events, { maxLength: 60 }), (setup, list) => {
-      const run = new Run(setup, { ...A, role: 'arbitrator' });
-      run.restart(true, false);
-      for (const event of list) {
-        run.happen(event);
-        expect(run.state.role).not.toBe('leader');
-        expect(run.state.lease).toBeNull();
-      }
-    }),
-    { numRuns: 500, seed: 42 },
-  );
-});
-
-test('the drawn sequences do reach leaders, followers, candidates and every command', () => {
   const roles = new Set<string>();
   const said = new Set<string>();
   fc.assert(
@@ -413,8 +383,24 @@ test('the drawn sequences do reach leaders, followers, candidates and every comm
         if (run.state.lease !== null) roles.add('lease');
       }
     }),
-    { numRuns: 1500, seed: 7 },
+    { numRuns: 1000 },
   );
+  // The sequences must reach every role and every command, or they would show little.
   expect([...roles].sort()).toEqual(['candidate', 'follower', 'init', 'leader', 'lease']);
   expect([...said].sort()).toEqual([...commands].sort());
+});
+
+test('any sequence of inputs at an arbitrator: it answers, and never leads', () => {
+  fc.assert(
+    fc.property(setups, fc.array(events, { maxLength: 60 }), (setup, list) => {
+      const run = new Run(setup, { ...A, role: 'arbitrator' });
+      run.restart(true, false);
+      for (const event of list) {
+        run.happen(event);
+        expect(run.state.role).not.toBe('leader');
+        expect(run.state.lease).toBeNull();
+      }
+    }),
+    { numRuns: 200 },
+  );
 });

@@ -58,7 +58,6 @@ test('every block comes back as it was sent, and fits into a datagram with a key
       expect(bytes.length + TRAILER_BYTES).toBeLessThanOrEqual(MAX_REQUEST_BYTES);
       expect(decodeDatagram(bytes)).toMatchObject({ ok: true, value: { message: { handover } } });
     }),
-    { seed: 32 },
   );
 });
 

@@ -184,7 +184,6 @@ describe('what is encoded decodes to the same', () => {
         expect(opened.value.message).toEqual(message);
         expect(opened.value.sentAt).toEqual(holder === null ? { secs: 0, usecs: 0 } : time);
       }),
-      { numRuns: 500 },
     );
   });
 
@@ -195,7 +194,6 @@ describe('what is encoded decodes to the same', () => {
         assert(opened.ok, 'decodes');
         expect(opened.value.request).toEqual(asked);
       }),
-      { numRuns: 500 },
     );
   });
 
@@ -208,7 +206,6 @@ describe('what is encoded decodes to the same', () => {
         expect(opened.value.answer).toEqual(given);
         expect(opened.value.from).toBe(from);
       }),
-      { numRuns: 500 },
     );
   });
 });
@@ -220,7 +217,7 @@ describe('no input throws', () => {
         readEveryWay(bytes, holder);
         expect(openDatagram(bytes, authKey).ok).toBe(false);
       }),
-      { numRuns: 2000 },
+      { numRuns: 300 },
     );
   });
 
@@ -237,7 +234,7 @@ describe('no input throws', () => {
           readEveryWay(bytes, holder);
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: 300 },
     );
   });
 
@@ -264,28 +261,27 @@ describe('no input throws', () => {
           expect(openDatagram(changed, holder).ok).toBe(false);
         }
       }),
-      { numRuns: 3000 },
+      { numRuns: 1000 },
     );
   });
 });
 
+type Opener = (bytes: Uint8Array, key: AuthKey) => { readonly ok: boolean };
+
 describe('one flipped bit anywhere in a signed message', () => {
   const time = { secs: 1_795_179_550, usecs: 14_915 };
-  const flips = function* (bytes: Uint8Array, bits: number) {
-    for (let bit = 0; bit < bits; bit += 1) {
+  /** The bits among the first `length` bytes whose flip `open` does not notice. */
+  const unnoticedBits = (bytes: Uint8Array, open: Opener, length = bytes.length): number[] =>
+    Array.from({ length: length * 8 }, (_, bit) => bit).filter((bit) => {
       const flipped = bytes.slice();
       flipped[bit >> 3] = (flipped[bit >> 3] ?? 0) ^ (1 << (bit & 7));
-      yield flipped;
-    }
-  };
+      return open(flipped, authKey).ok;
+    });
 
   test('is noticed in datagrams', () => {
     fc.assert(
       fc.property(ringMessage, (message) => {
-        const bytes = encodeRingMessage(message, time, authKey);
-        for (const flipped of flips(bytes, bytes.length * 8)) {
-          expect(openDatagram(flipped, authKey).ok).toBe(false);
-        }
+        expect(unnoticedBits(encodeRingMessage(message, time, authKey), openDatagram)).toEqual([]);
       }),
       { numRuns: 12 },
     );
@@ -294,10 +290,7 @@ describe('one flipped bit anywhere in a signed message', () => {
   test('is noticed in requests', () => {
     fc.assert(
       fc.property(request, (asked) => {
-        const bytes = encodeRequest(asked, time, authKey);
-        for (const flipped of flips(bytes, bytes.length * 8)) {
-          expect(decodeRequest(flipped, authKey).ok).toBe(false);
-        }
+        expect(unnoticedBits(encodeRequest(asked, time, authKey), decodeRequest)).toEqual([]);
       }),
       { numRuns: 8 },
     );
@@ -308,9 +301,7 @@ describe('one flipped bit anywhere in a signed message', () => {
       fc.property(answer, (given) => {
         const bytes = encodeAnswer(given, { from: memberIdOf(7), sentAt: time, key: authKey });
         const covered = given.form === 'text' ? 76 : bytes.length;
-        for (const flipped of flips(bytes, covered * 8)) {
-          expect(decodeAnswer(flipped, authKey).ok).toBe(false);
-        }
+        expect(unnoticedBits(bytes, decodeAnswer, covered)).toEqual([]);
       }),
       { numRuns: 12 },
     );

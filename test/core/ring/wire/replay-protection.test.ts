@@ -116,13 +116,11 @@ test.each([0, 1, 345, 999])(
       arrivesAt: index * 0.25 + random.next() * 20,
     })).sort((a, b) => a.arrivesAt - b.arrivesAt);
     const memory = emptyFreshness();
-    for (const message of messages) {
-      expect(judgeFreshness(memory, message, nowMs + message.arrivesAt, 600)).toBeNull();
-    }
+    const isAccepted = (message: (typeof messages)[number], afterMs: number): boolean =>
+      judgeFreshness(memory, message, nowMs + afterMs, 600) === null;
+    expect(messages.filter((message) => !isAccepted(message, message.arrivesAt))).toEqual([]);
     expect(memory.sentUs).toHaveLength(8192);
-    for (const message of messages) {
-      expect(judgeFreshness(memory, message, nowMs + 5000, 600)).not.toBeNull();
-    }
+    expect(messages.filter((message) => isAccepted(message, 5000))).toEqual([]);
   },
 );
 

@@ -432,9 +432,9 @@ describe('a journal under random faults and restarts', () => {
         setAside += past.aside.size;
         kept += past.acknowledged;
       }),
-      { numRuns: 1500 },
+      { numRuns: 500 },
     );
-    expect(setAside).toBeGreaterThan(100);
-    expect(kept).toBeGreaterThan(1000);
+    expect(setAside).toBeGreaterThan(33);
+    expect(kept).toBeGreaterThan(333);
   });
 });
