@@ -1,14 +1,13 @@
 /** How the gate runs one part: in a control group of its own, which it measures and empties. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runPart } from '../../.ci/release/run-part.mjs';
 import { describeWith } from '../support/requirements.ts';
-import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { folderForThisTest } from '../support/test-folder.ts';
 
 async function play(commands: string[][], options = {}) {
-  const folder = await makeTemporaryDirectory('part');
-  onTestFinished(folder.remove);
+  const folder = await folderForThisTest('part');
   const log = join(folder.path, 'log');
   const outcome = await runPart(
     { name: 'part', commands, env: { SETTING: 'on' } },

@@ -4,17 +4,13 @@ import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { askLocal, type Exchange } from '../../../core/client/ask-local.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('ask-local');
 let server: Server;
 const path = (): string => join(folder.path, 'api.sock');
 
 beforeEach(async () => {
-  folder = await makeTemporaryDirectory('ask-local');
   server = createServer({ requireHostHeader: true }, (request, response) => {
     const parts: Buffer[] = [];
     request
@@ -33,7 +29,6 @@ beforeEach(async () => {
 afterEach(async () => {
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-  await folder.remove();
 });
 
 /** The answer, or why there is none. */

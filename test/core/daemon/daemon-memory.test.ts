@@ -1,7 +1,7 @@
 /** What a daemon may rely on at its next start is on disk before anybody is told so (R7). */
 import { chmod, copyFile, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { MemberRole } from '../../../core/base/role.ts';
 import { bootNote } from '../../../core/daemon/journal/boot-note.ts';
 import { bootId } from '../../../core/host/boot-clock.ts';
@@ -11,7 +11,7 @@ import { openJournal } from '../../../core/daemon/journal/open-journal.ts';
 import type { Files } from '../../../core/host/files.ts';
 import { nodeFiles } from '../../../core/host/node-files.ts';
 import { openMemory } from '../../../core/daemon/journal/restore-state.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 /** Opens the memory of a member as its next run does. */
 async function openIn(path: string, role: MemberRole = 'site') {
@@ -21,8 +21,7 @@ async function openIn(path: string, role: MemberRole = 'site') {
 }
 
 test('the memory of a member is complete once that is on disk, and not where it cannot be', async () => {
-  const { path, remove } = await makeTemporaryDirectory('memory');
-  onTestFinished(remove);
+  const { path } = await folderForThisTest('memory');
   const open = () => openIn(path);
   const first = await open();
   expect(first.recollection.isMemoryComplete).toBe(false);
@@ -42,8 +41,7 @@ test('the memory of a member is complete once that is on disk, and not where it 
 });
 
 test('a journal that is restored from a backup while the host runs is not trusted', async () => {
-  const { path, remove } = await makeTemporaryDirectory('memory');
-  onTestFinished(remove);
+  const { path } = await folderForThisTest('memory');
   const [journal, backup] = [join(path, 'journal'), join(path, 'backup')];
   const run = async (start: number) => {
     const memory = await openIn(path);
@@ -74,8 +72,7 @@ test.each([
 ] as const)(
   'the journal of this boot counts as such: $isSameBoot (role: $role, note: $hasNote)',
   async ({ role, hasNote, isSameBoot }) => {
-    const { path, remove } = await makeTemporaryDirectory('memory');
-    onTestFinished(remove);
+    const { path } = await folderForThisTest('memory');
     const first = await openIn(join(path, 'old'), role);
     const entries = [bootEntry(bootId(), 0, 1), ticketEntry('db', { ...initialDurable, term: 7 })];
     await new Promise((resolve) => {
@@ -95,8 +92,7 @@ test.each([
 );
 
 test('a note is neither read nor written behind a link, or in a folder that other users can change', async () => {
-  const { path, remove } = await makeTemporaryDirectory('notes');
-  onTestFinished(remove);
+  const { path } = await folderForThisTest('notes');
   const [folder, link] = [join(path, 'run'), join(path, 'link')];
   const replace = (where: string, text: string) => {
     const note = bootNote('/some/state', where);
@@ -115,8 +111,7 @@ test('a note is neither read nor written behind a link, or in a folder that othe
 });
 
 test('what is noted for this boot is whole, whatever was there, and nothing where no file can be', async () => {
-  const { path, remove } = await makeTemporaryDirectory('notes');
-  onTestFinished(remove);
+  const { path } = await folderForThisTest('notes');
   const note = bootNote('/some/state', join(path, 'run'));
   expect(note.read()).toBe('');
   note.write('a long mark\nand another one');
@@ -131,8 +126,7 @@ test('what is noted for this boot is whole, whatever was there, and nothing wher
 });
 
 test('a disk that makes no new journal durable leaves a short note, and a journal that is believed', async () => {
-  const { path, remove } = await makeTemporaryDirectory('memory');
-  onTestFinished(remove);
+  const { path } = await folderForThisTest('memory');
   let noted = '';
   const note = { read: () => noted, write: (text: string) => (noted = text) };
   const open = (files: Files) => openJournal({ dir: path, files, note, snapshot: () => [] });

@@ -1,21 +1,16 @@
 import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { removeUnfinished, writeFileAtomic } from '../../../core/host/atomic-file.ts';
 import { describeWith } from '../../support/requirements.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('atomic-file');
 let path: string;
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('atomic-file');
+beforeEach(() => {
   path = join(folder.path, 'cib.xml');
 });
-afterEach(() => folder.remove());
 
 const names = (): Promise<string[]> => readdir(folder.path);
 

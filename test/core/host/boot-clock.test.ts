@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { after, instantOf } from '../../../core/base/instant.ts';
 import { bootClock, bootId, systemTime, type TimeSources } from '../../../core/host/boot-clock.ts';
 import type { Clock } from '../../../core/ring/member/ports.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 interface FakeTime extends TimeSources {
   awakeMs: number;
@@ -201,8 +201,7 @@ describe('the boot id', () => {
   });
 
   it('is unknown where there is no such file', async () => {
-    const folder = await makeTemporaryDirectory('boot-id');
+    const folder = await folderForThisTest('boot-id');
     expect(bootId(join(folder.path, 'boot_id'))).toBeNull();
-    await folder.remove();
   });
 });

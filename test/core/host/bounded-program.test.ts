@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runBounded } from '../../../core/host/bounded-program.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 test('a program that reports its progress is ended only once it has become silent', async () => {
   const script =
@@ -27,8 +27,7 @@ test('a program that ends in time has no timeout, even if this process has stall
 });
 
 test('output that is still unread at the exit is kept, even if this process then stalls', async () => {
-  const folder = await makeTemporaryDirectory('late-output');
-  onTestFinished(folder.remove);
+  const folder = await folderForThisTest('late-output');
   const cwd = folder.path;
   const script = 'mkfifo go done; (read _ <go; echo late; echo >done) &';
   const program = { file: '/bin/sh', args: ['-c', script], environment: process.env, cwd };

@@ -1,21 +1,12 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { makeFolder } from '../../../core/host/atomic-file.ts';
 import { lockFolder } from '../../../core/host/lock-file.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
 import { testWith } from '../../support/requirements.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let root: TemporaryDirectory;
-beforeEach(async () => {
-  root = await makeTemporaryDirectory('folder');
-});
-afterEach(async () => {
-  await root.remove();
-});
+const root = folderForEachTest('folder');
 
 test('makes what is missing and tells the topmost of it', async () => {
   expect(await makeFolder(join(root.path, 'a/b/c'), 0o700)).toBe(join(root.path, 'a'));

@@ -12,10 +12,7 @@ import {
 import { startProcess, type BackgroundProcess } from '../../support/background-process.ts';
 import { bundleProgram } from '../../support/bundle-program.ts';
 import { runOrThrow } from '../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
 const content: LockContent = {
   state: 'starting',
@@ -26,18 +23,16 @@ const content: LockContent = {
   port: 9929,
 };
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('lock-file');
 let path: string;
 const locks: HeldLock[] = [];
 const daemons: BackgroundProcess[] = [];
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('lock-file');
+beforeEach(() => {
   path = join(folder.path, 'run', 'booth.pid');
 });
 afterEach(async () => {
   for (const lock of locks.splice(0)) await lock.release();
   for (const daemon of daemons.splice(0)) await daemon.kill();
-  await folder.remove();
 });
 
 const take = async (): Promise<HeldLock> => {

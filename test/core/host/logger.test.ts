@@ -2,15 +2,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { LogEvent } from '../../../core/base/log-event.ts';
 import { logDestination } from '../../../core/host/log-destination.ts';
 import { createLogger, plainLine, type LoggerOptions } from '../../../core/host/logger.ts';
 import { bundleProgram } from '../../support/bundle-program.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest, folderForThisTest } from '../../support/test-folder.ts';
 
 const granted: LogEvent = {
   level: 'info',
@@ -51,7 +48,7 @@ describe('the log', () => {
   });
 
   it('is a plain line with its priority in the journal of systemd', async () => {
-    const directory = await makeTemporaryDirectory('logger');
+    const directory = await folderForThisTest('logger');
     const path = join(directory.path, 'journal');
     const fd = openSync(path, 'a');
     const { dev, ino } = fstatSync(fd);
@@ -61,7 +58,6 @@ describe('the log', () => {
     vi.unstubAllEnvs();
     expect(readFileSync(path, 'utf8')).toBe('<3>ERROR: db: lost\n');
     closeSync(fd);
-    await directory.remove();
   });
 
   it('is one plain line for people', () => {
@@ -108,9 +104,7 @@ describe('the log', () => {
 });
 
 describe('where the log goes', () => {
-  let folder: TemporaryDirectory;
-  beforeEach(async () => (folder = await makeTemporaryDirectory('logger')));
-  afterEach(() => folder.remove());
+  const folder = folderForEachTest('logger');
 
   it('writes a file at once', () => {
     const path = join(folder.path, 'log');

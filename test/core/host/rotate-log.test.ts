@@ -9,13 +9,12 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { rotateLog } from '../../../core/host/rotate-log.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 async function logPath(): Promise<string> {
-  const folder = await makeTemporaryDirectory('rotate');
-  onTestFinished(() => folder.remove());
+  const folder = await folderForThisTest('rotate');
   return join(folder.path, 'some.log');
 }
 

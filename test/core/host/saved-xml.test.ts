@@ -1,26 +1,20 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { readSavedXml } from '../../../core/host/saved-xml.ts';
 import { testWith } from '../../support/requirements.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
 
 const plain = '<?xml version="1.0" encoding="UTF-8"?>\n<cib><note>Büro 7</note></cib>\n';
 const declared = (encoding: string): string => plain.replace('UTF-8', encoding);
 const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le');
 const compressed = (program: string): Buffer => execFileSync(program, ['-c'], { input: plain });
 
-let folder = '';
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'geobooth-saved-'));
-});
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = folderForAllTests('saved');
 
 function read(content: string | Buffer, bytesMax = 1000): ReturnType<typeof readSavedXml> {
-  const path = join(folder, 'saved');
+  const path = join(folder.path, 'saved');
   writeFileSync(path, content);
   return readSavedXml(path, bytesMax);
 }

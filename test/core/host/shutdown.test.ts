@@ -4,7 +4,7 @@ import { installShutdown, type Shutdown, type ShutdownStep } from '../../../core
 import type { LogEvent } from '../../../core/base/log-event.ts';
 import { startProcess } from '../../support/background-process.ts';
 import { bundleProgram } from '../../support/bundle-program.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 const installed: Shutdown[] = [];
 afterEach(() => {
@@ -80,7 +80,7 @@ describe('a program that gets signals', () => {
     ['one INT: all steps', ['SIGINT'], 0],
     ['INT after TERM: at once', ['SIGTERM', 'SIGINT'], 1],
   ] as const)('ends on %s', async (_title, signals, code) => {
-    const folder = await makeTemporaryDirectory('shutdown');
+    const folder = await folderForThisTest('shutdown');
     const program = join(folder.path, 'program.js');
     await bundleProgram(
       `import { installShutdown } from '../../../core/host/shutdown.ts';
@@ -106,7 +106,6 @@ describe('a program that gets signals', () => {
       expect(running.output().includes('worked')).toBe(code === 0);
     } finally {
       await running.kill();
-      await folder.remove();
     }
   });
 });

@@ -5,8 +5,8 @@ import { expect, test } from 'vitest';
 import { parseAddress } from '../../../core/base/address.ts';
 import { findStoppedListener } from '../../../core/host/socket-holder.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 const program = `
 const { createServer } = require('node:net');
@@ -19,7 +19,7 @@ createServer().listen(process.argv[1], () =>
 
 describeWith(['linux', 'ipv6'], 'who listens at a socket', () => {
   test('is named if it is stopped, and only for its own addresses', async () => {
-    const folder = await makeTemporaryDirectory('listener');
+    const folder = await folderForThisTest('listener');
     const path = join(folder.path, 'socket');
     const child = spawn(process.execPath, ['-e', program, path], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -39,7 +39,6 @@ describeWith(['linux', 'ipv6'], 'who listens at a socket', () => {
       expect([at('127.0.0.4'), at('::2')].map(findStoppedListener)).toEqual([null, null]);
     } finally {
       child.kill('SIGKILL');
-      await folder.remove();
     }
   });
 });

@@ -1,24 +1,19 @@
 /** Stack traces of the built programs. A preloaded script plants a bug by breaking the list of arguments. */
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { runCommand } from '../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
 
 const mapOf = (name: string) =>
   JSON.parse(readFileSync(join(distDirectory, `${name}.map`), 'utf8')) as { sources: string[] };
 
 describeWith(['geobooth-build'], 'a stack trace', () => {
-  let folder: TemporaryDirectory;
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('stack');
+  const folder = folderForAllTests('stack');
+  beforeAll(() => {
     writeFileSync(join(folder.path, 'bug.cjs'), 'process.argv.slice = null;');
   });
-  afterAll(() => folder.remove());
   const crash = (program: string) =>
     runCommand(process.execPath, ['--require', join(folder.path, 'bug.cjs'), program]);
 

@@ -1,19 +1,18 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { readBounded } from '../../../core/host/owned-files.ts';
 import { errnoCode } from '../../../core/host/errno.ts';
 import { startFailure } from '../../../core/host/start-failure.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 test.each([
   ['#!/bin/sh\n', 0o644, 'chmod +x'],
   ['#!/bin/sh\r\n', 0o755, 'Windows'],
   ['#! /no/python -u\n', 0o755, '/no/python'],
 ])('a script %j with mode %d is explained by "%s"', async (text, mode, cause) => {
-  const folder = await makeTemporaryDirectory('start');
-  onTestFinished(() => folder.remove());
+  const folder = await folderForThisTest('start');
   const path = join(folder.path, 'handler');
   writeFileSync(path, text, { mode });
   expect(startFailure(path, errnoCode(spawnSync(path).error))).toContain(cause);

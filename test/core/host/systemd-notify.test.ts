@@ -4,13 +4,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { LogEvent } from '../../../core/base/log-event.ts';
 import { systemdService, type Service } from '../../../core/host/systemd-notify.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('service');
 let program: string;
 let told: string;
 const events: LogEvent[] = [];
@@ -18,7 +15,6 @@ const log = { write: (event: LogEvent): void => void events.push(event) };
 let service: Service | null = null;
 
 beforeEach(async () => {
-  folder = await makeTemporaryDirectory('service');
   program = join(folder.path, 'systemd-notify');
   told = join(folder.path, 'told');
   const body = `#!/bin/sh\necho "$NOTIFY_SOCKET: $*" >> ${told}\n`;
@@ -28,7 +24,6 @@ beforeEach(async () => {
 afterEach(async () => {
   service?.stopping();
   await service?.flush();
-  await folder.remove();
 });
 
 const open = (environment: NodeJS.ProcessEnv): Service =>

@@ -5,8 +5,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { resolveHere } from '../../../core/client/here/here.ts';
 import { formatXml } from '../../../core/cluster/xml/element.ts';
 import { clusterAdvice } from '../../../core/operations/trust/invite.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { cibDocument } from '../cluster/cib/cib-text.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 const advice = expect.stringContaining('geo booth create ip 192.0.2.1');
 
@@ -14,8 +14,7 @@ test.each([
   ['this ring', 'ring', []],
   ['another ring', 'other', [advice]],
 ])('in a cluster that runs the daemon of %s', async (_, config, expected) => {
-  const folder = await makeTemporaryDirectory('cluster-advice');
-  onTestFinished(() => folder.remove());
+  const folder = await folderForThisTest('cluster-advice');
   onTestFinished(() => void vi.unstubAllEnvs());
   const at = (name: string): string => join(folder.path, name);
   const resources = `<primitive id="d" class="ocf" provider="pacemaker" type="booth-site">

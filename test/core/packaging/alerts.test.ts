@@ -1,14 +1,11 @@
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { alertVariables, type Alert } from '../../../core/ring/alert/alert.ts';
 import { runCommand, type CommandOutcome } from '../../support/run-command.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForAllTests('alerts');
 const place = (name: string): string => join(folder.path, name);
 const lost: Alert = {
   kind: 'ticket',
@@ -41,15 +38,13 @@ function tell(agent: string, alert: Alert, recipient: string | null): Promise<Co
   });
 }
 
-beforeAll(async () => {
-  folder = await makeTemporaryDirectory('alerts');
+beforeAll(() => {
   writeFileSync(
     place('sendmail'),
     `#!/bin/sh\necho "$@" >${place('call')}\ncat >${place('mail')}\n`,
   );
   chmodSync(place('sendmail'), 0o755);
 });
-afterAll(() => folder.remove());
 
 it('file appends one line for each event', async () => {
   for (const alert of [lost, started]) await tell('file', alert, place('log'));

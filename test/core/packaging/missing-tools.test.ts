@@ -1,9 +1,9 @@
 /** `npm run package` on a machine that has no tools. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runCommand } from '../../support/run-command.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 test.each([
   [[], ['dpkg-deb', 'rpmbuild', 'micromamba', 'curl', 'tar', 'gzip']],
@@ -21,8 +21,7 @@ test.each([
     ['dpkg-deb', 'tar', 'xz'],
   ],
 ])('with the arguments %j it names %j and builds nothing', async (args, tools) => {
-  const folder = await makeTemporaryDirectory('tools');
-  onTestFinished(() => folder.remove());
+  const folder = await folderForThisTest('tools');
   const env = {
     PATH: folder.path,
     SOURCE_DATE_EPOCH: '1700000000',

@@ -1,19 +1,16 @@
 /** The build refuses a Node that differs from the pinned one, wherever it comes from. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { runCommand } from '../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
 
 const { version, condaForge, official } = JSON.parse(
   readFileSync('core/packaging/package/node.json', 'utf8'),
 );
 const ARCHIVE = `node-v${version}-linux-arm64.tar.gz`;
 
-let folder: TemporaryDirectory;
+const folder = folderForAllTests('pinned-node');
 const at = (...names: readonly string[]): string => join(folder.path, ...names);
 
 /** Installs wrong files under the right names. */
@@ -28,13 +25,11 @@ ${Object.entries<string[]>(condaForge.amd64.packages)
   .join('\n')}
 `;
 
-beforeAll(async () => {
-  folder = await makeTemporaryDirectory('pinned-node');
+beforeAll(() => {
   mkdirSync(at('out'));
   writeFileSync(at(ARCHIVE), 'another archive');
   writeFileSync(at('micromamba'), MICROMAMBA, { mode: 0o755 });
 });
-afterAll(() => folder.remove());
 
 function call(text: string) {
   const program = `import * as all from './core/packaging/package/runtime.mjs'; all.${text}`;

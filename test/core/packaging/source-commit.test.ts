@@ -2,15 +2,14 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { expect, test } from 'vitest';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 test('the commit is marked after a change, and unknown outside a clone', async () => {
   const { sourceCommit } = (await import(resolve('core/packaging/source-commit.mjs'))) as {
     sourceCommit: (root: string) => string | null;
   };
-  const folder = await makeTemporaryDirectory('commit');
-  onTestFinished(() => folder.remove());
+  const folder = await folderForThisTest('commit');
   const root = folder.path;
   const env = { PATH: process.env['PATH'], EMAIL: 'test@example.com' };
   const git = (...args: string[]): string =>

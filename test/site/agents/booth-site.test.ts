@@ -2,18 +2,14 @@
 import { spawn } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { runCommand } from '../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('booth-site');
 const at = (name: string): string => join(folder.path, name);
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('booth-site');
+beforeEach(() => {
   mkdirSync(at('agents'));
   copyFileSync(
     join(import.meta.dirname, '../../../site/agents/booth-site'),
@@ -21,7 +17,6 @@ beforeEach(async () => {
   );
   for (const name of ['booth', 'boothd', 'geo']) install(name, 'exit 0');
 });
-afterEach(() => folder.remove());
 
 const install = (name: string, script: string): void => {
   writeFileSync(at(name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });

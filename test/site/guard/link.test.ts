@@ -5,23 +5,18 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { usualFolders } from '../../../core/host/agent-folders.ts';
 import { linkGuard } from '../../../site/guard/link.ts';
 import { guardSocketPath } from '../../../core/host/guard-paths.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('guard-link');
 let server: Server;
 
 beforeEach(async () => {
-  folder = await makeTemporaryDirectory('guard-link');
   server = createServer();
   await new Promise<void>((resolve) => server.listen(guardSocketPath(folder.path), resolve));
   writeFileSync(join(folder.path, 'never'), '');
 });
-afterEach(async () => {
+afterEach(() => {
   server.close();
-  await folder.remove();
 });
 
 const link = (stateDir = folder.path) =>

@@ -1,25 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { endGuard, guardsServing } from '../../../site/guard/process.ts';
 import { guardSocketPath } from '../../../core/host/guard-paths.ts';
 import { guardTitle } from '../../../site/guard/protocol.ts';
 import { type BackgroundProcess, startProcess } from '../../support/background-process.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('g');
 const processes: BackgroundProcess[] = [];
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('g');
-});
 afterEach(async () => {
   for (const one of processes.splice(0)) await one.kill();
-  await folder.remove();
 });
 
 /** A process with this title that listens on the guard's socket. */

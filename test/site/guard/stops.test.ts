@@ -1,22 +1,17 @@
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { usualFolders } from '../../../core/host/agent-folders.ts';
 import type { AgentOperation } from '../../../core/cluster/transition/operation.ts';
 import { runGuardStops } from '../../../site/guard/stops.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../support/temporary-directory.ts';
 import { withoutKills } from './without-kills.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('guard-stops');
 let said: string[];
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('guard-stops');
+beforeEach(() => {
   said = [];
 });
-afterEach(() => folder.remove());
 
 /** A resource that cannot be stopped, as its agent does not exist. */
 const unstoppable: AgentOperation = {

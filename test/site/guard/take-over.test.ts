@@ -1,7 +1,7 @@
 // The guard keeps to the time that the holder has declared; with real agents.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import type {
   AgentOperation,
   OperationOutcome,
@@ -11,13 +11,10 @@ import { runGuardStops } from '../../../site/guard/stops.ts';
 import { type AgentFolders, usualFolders } from '../../../core/host/agent-folders.ts';
 import { agentRuns } from '../../../site/io/agent/agent-runs.ts';
 import { endOrphans, recordsOf } from '../../../site/io/agent/operation-record.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../support/temporary-directory.ts';
 import { withoutKills } from './without-kills.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('take-over');
 let folders: AgentFolders;
 const pathOf = (name: string): string => join(folder.path, name);
 const ledger = (): readonly string[] =>
@@ -36,8 +33,7 @@ echo "end $1" >> ${pathOf('ledger')}
 [ "$1" != demote ]
 `;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('take-over');
+beforeEach(() => {
   mkdirSync(pathOf('resource.d/test'), { recursive: true });
   writeFileSync(pathOf('resource.d/test/db'), agent(), { mode: 0o755 });
   writeFileSync(pathOf('ledger'), '');
@@ -51,7 +47,6 @@ beforeEach(async () => {
     graceMs: 60_000,
   };
 });
-afterEach(() => folder.remove());
 
 const call = (action: AgentOperation['action'], timeoutMs = 60_000): AgentOperation => ({
   resource: 'db',

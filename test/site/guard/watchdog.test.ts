@@ -1,17 +1,14 @@
 // The watchdog of the guard, on plain files in place of the device and of what the kernel tells of it.
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { instantOf } from '../../../core/base/instant.ts';
 import { watchdogFacts } from '../../../core/host/watchdog-facts.ts';
 import { type GuardMemory, emptyMemory } from '../../../site/guard/step.ts';
 import { guardWatchdog } from '../../../site/guard/watchdog.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('watchdog');
 const at = (name: string): string => join(folder.path, name);
 const written = (): string => readFileSync(at('watchdog'), 'latin1').replaceAll('\0', '.');
 const tell = (facts: Readonly<Record<string, string>>): void => {
@@ -20,13 +17,11 @@ const tell = (facts: Readonly<Record<string, string>>): void => {
   }
 };
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('watchdog');
+beforeEach(() => {
   mkdirSync(at('class/watchdog0'), { recursive: true });
   writeFileSync(at('watchdog'), '');
   tell({ nowayout: '0', timeout: '30', state: 'inactive' });
 });
-afterEach(() => folder.remove());
 
 const now = instantOf(1000);
 const held: GuardMemory = {

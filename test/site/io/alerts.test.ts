@@ -3,24 +3,19 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { EmbeddedCluster } from '../../../site/io/run-embedded.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { commit, grantOf, linesOf, open, primitive, revokeOf, writeCib } from './embedded-site.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('alerts');
 let cluster: EmbeddedCluster | null = null;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('alerts');
+beforeEach(() => {
   mkdirSync(join(folder.path, 'state'));
 });
 afterEach(async () => {
   await cluster?.stop({ stopResources: true });
   cluster = null;
-  await folder.remove();
 });
 
 const program = (name: string, script: string): string => {

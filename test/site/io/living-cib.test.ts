@@ -2,37 +2,30 @@
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { readClusterState } from '../../../core/cli/geo/ring-queries/cluster-state.ts';
-import { geoProgram } from '../../../site/geo-with-kinds.ts';
 import { ok } from '../../../core/base/problem.ts';
 import { localSocketIn } from '../../../core/client/here/member-and-key.ts';
 import { listenPrivately } from '../../../core/host/private-socket.ts';
 import { formatXml } from '../../../core/cluster/xml/element.ts';
 import { reportOf } from '../../../site/embedded/report.ts';
 import { answerRequest, type Changeable } from '../../../site/io/cib/cib-changes.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
 import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
 import { boot, commit, type Host } from '../embedded/host.ts';
 import { serveCluster } from './serve-cluster.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
+import { runGeo } from '../../core/cli/geo/run-geo.ts';
 
 const document = cibDocument({
   resources: '<primitive id="web" class="ocf" provider="geobooth" type="dummy"/>',
   constraints: '<rsc_ticket id="c" ticket="T" rsc="web" loss-policy="stop"/>',
 });
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('living-cib');
 let close: (() => unknown) | null = null;
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('living-cib');
-});
 afterEach(async () => {
   await close?.();
   close = null;
-  await folder.remove();
 });
 
 /** A site whose disk was full when it lost its ticket, so that cib.xml still says granted. */
@@ -45,16 +38,7 @@ function cutOff(): Host {
   return host;
 }
 
-async function shown(): Promise<{ readonly out: string; readonly err: string }> {
-  let [out, err] = ['', ''];
-  await geoProgram(['cluster', 'cib', '--state-dir', folder.path], {
-    out: (text) => void (out += text),
-    err: (text) => void (err += text),
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { out, err };
-}
+const shown = () => runGeo(['cluster', 'cib', '--state-dir', folder.path]);
 const resources = async () => {
   const read = await readClusterState(folder.path);
   return read.ok ? read.value : expect.unreachable(read.error.message);
@@ -90,11 +74,11 @@ test('the daemon is asked, not the file that it cannot write', async () => {
 test('a daemon that does not tell leaves a doubt, which is told; without one there is none', async () => {
   cutOff();
   const granted = expect.stringMatching(/<ticket_state id="T" granted="true"/);
-  expect(await shown()).toEqual({ out: granted, err: '' });
+  expect(await shown()).toEqual({ code: 0, out: granted, err: '' });
   const hanging = createServer((socket) => socket.destroy());
   close = () => hanging.close();
   expect(await listenPrivately(hanging, localSocketIn(folder.path))).toBeNull();
   const doubt = /^Warning: .*shown from cib\.xml, which may be out of date: no answer/;
-  expect(await shown()).toEqual({ out: granted, err: expect.stringMatching(doubt) });
+  expect(await shown()).toEqual({ code: 0, out: granted, err: expect.stringMatching(doubt) });
   expect((await resources())?.doubts).toHaveLength(1);
 });

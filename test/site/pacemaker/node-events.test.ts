@@ -1,8 +1,5 @@
 // The nodes of a Pacemaker site, from the answer of cibadmin to the stored history and back.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { recordEvents } from '../../../core/daemon/history/follow-log.ts';
 import { readHistory } from '../../../core/daemon/history/read-history.ts';
 import { nodeFiles } from '../../../core/host/node-files.ts';
@@ -10,6 +7,7 @@ import { historyEntries } from '../../../core/ring/history/entries.ts';
 import { writtenRecord } from '../../../core/ring/history/record.ts';
 import type { ToolExit } from '../../../site/pacemaker/crm-ticket-arguments.ts';
 import { nodeEvents, type SeenNodes } from '../../../site/pacemaker/node-events.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 const UP = 'in_ccm="true" crmd="online"';
 const DOWN = 'in_ccm="false" crmd="offline"';
@@ -22,8 +20,7 @@ const noAnswer: ToolExit = { code: 102, stdout: '', detail: 'not connected' };
 
 /** Runs one daemon after the other on the same history. Each gets its own answers. */
 async function recordsAfter(...daemons: readonly (readonly ToolExit[])[]) {
-  const dir = mkdtempSync(join(tmpdir(), 'geobooth-nodes-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const dir = await folderForThisTest('nodes');
   const nothing = () => undefined;
   for (const answers of daemons) {
     const history = recordEvents({ self: '10.0.0.1', epochMs: () => 1 });
@@ -38,14 +35,14 @@ async function recordsAfter(...daemons: readonly (readonly ToolExit[])[]) {
       const listener = { onOpened, onDrafts: nothing, onKept: nothing };
       history.open({
         files: nodeFiles,
-        dir,
+        dir: dir.path,
         listener,
         onFinding: (one) => expect.fail(one.message),
       });
     });
     await history.close();
   }
-  const { records, faults } = (await readHistory(nodeFiles, dir)).value;
+  const { records, faults } = (await readHistory(nodeFiles, dir.path)).value;
   expect(faults).toEqual([]);
   return records;
 }

@@ -3,6 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { boothProgram } from '../../../../core/cli/booth/booth-commands.ts';
 import { geostoreProgram } from '../../../../core/cli/booth/geostore-commands.ts';
 import { capturedCall, shownCall } from '../terminal/captured-call.ts';
+import { runLine } from '../../../../core/cli/terminal/run-program.ts';
+import { recordingTerminal } from '../terminal/recording-terminal.ts';
 
 const wordsOf = (line: string): readonly string[] => (line === '' ? [] : line.split(' '));
 
@@ -122,14 +124,9 @@ describe('geostore and booth refuse', () => {
     ['booth', 'grant -t t u', /unexpected "u"/],
   ])('%s %s', async (name, line, message) => {
     const program = name === 'booth' ? boothProgram : geostoreProgram;
-    let err = '';
-    const { runLine } = await import('../../../../core/cli/terminal/run-program.ts');
-    const terminal = { out: () => undefined, isWatched: false, isOutWatched: false };
-    const code = await runLine(program, wordsOf(line), {
-      ...terminal,
-      err: (text) => void (err += text),
-    });
+    const { terminal, printed } = recordingTerminal();
+    const code = await runLine(program, wordsOf(line), terminal);
     expect(code).toBe(1);
-    expect(err).toMatch(message);
+    expect(printed.err).toMatch(message);
   });
 });

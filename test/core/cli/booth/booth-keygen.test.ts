@@ -1,14 +1,11 @@
 import { readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { newKey } from '../../../../core/host/new-key.ts';
 import { loadKey } from '../../../../core/ring/wire/authentication.ts';
 import { describeWith, distDirectory } from '../../../support/requirements.ts';
 import { runCommand } from '../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
+import { folderForAllTests } from '../../../support/test-folder.ts';
 
 describe('a new key', () => {
   test('never begins with a NUL byte, which would switch authentication off', () => {
@@ -18,16 +15,9 @@ describe('a new key', () => {
 });
 
 describeWith(['linux', 'geobooth-build'], 'booth-keygen', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('keygen');
   const keygen = (...args: readonly string[]) =>
     runCommand(join(distDirectory, 'booth-keygen'), args, { cwd: folder.path });
-
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('keygen');
-  });
-  afterAll(async () => {
-    await folder.remove();
-  });
 
   test('writes 64 bytes that only the owner can read, and says nothing', async () => {
     const path = join(folder.path, 'key');

@@ -7,23 +7,14 @@ import { takeLock } from '../../../../core/host/lock-file.ts';
 import { startProcess, type BackgroundProcess } from '../../../support/background-process.ts';
 import { describeWith, distDirectory } from '../../../support/requirements.ts';
 import { runCommand } from '../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForAllTests } from '../../../support/test-folder.ts';
 
 const content =
   "booth_pid=77 booth_state=started booth_type=site booth_cfg_name='ring' booth_id=1 booth_addr_string='127.0.0.1' booth_port=9929\n";
 
 describe('a lock file', () => {
-  let folder: TemporaryDirectory;
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('lock');
-  });
-  afterAll(async () => {
-    await folder.remove();
-  });
+  const folder = folderForAllTests('lock');
 
   test('is held by whoever the table of locks names for its inode', () => {
     const path = join(folder.path, 'lock');
@@ -75,7 +66,7 @@ describe('a lock file', () => {
 });
 
 describeWith(['linux', 'geobooth-build'], 'booth status', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('status');
   let holder: BackgroundProcess | undefined;
   const address = '127.0.0.44';
   const status = (...args: readonly string[]) =>
@@ -85,14 +76,12 @@ describeWith(['linux', 'geobooth-build'], 'booth status', () => {
       { cwd: folder.path },
     );
 
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('status');
+  beforeAll(() => {
     writeFileSync(join(folder.path, 'wrong.conf'), 'sight = 1\n');
     writeFileSync(join(folder.path, 'far.conf'), 'site = 203.0.113.1\n');
   });
   afterAll(async () => {
     await holder?.kill();
-    await folder.remove();
   });
 
   test('follows lock and port', async () => {

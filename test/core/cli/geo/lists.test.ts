@@ -1,23 +1,19 @@
 // What geo lists of a CIB: text for people, JSON for programs, commands that make it again.
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { geoProgram } from '../../../../site/geo-with-kinds.ts';
+import { beforeEach, expect, test } from 'vitest';
 import { childNamed, formatXml, withoutFormatting } from '../../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
+import { runGeo } from './run-geo.ts';
 
 const base = join(import.meta.dirname, 'pcs/base.xml');
-let folder = '';
+const folder = folderForEachTest('lists');
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'lists-'));
   copyFileSync(base, path());
   for (const line of made) expect(await geo(line), line).toMatchObject({ code: 0 });
 });
-afterEach(() => {
-  rmSync(folder, { recursive: true });
-});
-const path = (): string => join(folder, 'cib.xml');
+const path = (): string => join(folder.path, 'cib.xml');
 
 const made = [
   'constraint location a prefers alpha=100',
@@ -34,16 +30,7 @@ const made = [
   'tag create both a b',
 ];
 
-async function geo(line: string): Promise<{ code: number; out: string }> {
-  let out = '';
-  const code = await geoProgram(['-f', path(), ...line.split(' ')], {
-    out: (part) => void (out += part),
-    err: () => undefined,
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, out };
-}
+const geo = (line: string) => runGeo(['-f', path(), ...line.split(' ')]);
 
 test('constraints as text', async () => {
   expect((await geo('constraint --full')).out).toBe(`Location Constraints:
@@ -160,9 +147,7 @@ test('the commands that are listed make the same again', async () => {
   for (const command of `${resources}${constraints}`.trimEnd().split(/(?:;| &&)?\n(?=geo )/)) {
     const [program, ...words] = shellWords(command);
     expect(program).toBe('geo');
-    const terminal = { out: () => undefined, err: () => undefined };
-    const watched = { ...terminal, isWatched: false, isOutWatched: false };
-    expect(await geoProgram(['-f', path(), ...words], watched), command).toBe(0);
+    expect((await runGeo(['-f', path(), ...words])).code, command).toBe(0);
   }
   const after = ['resources', 'constraints'].map((name) => lines(section(name)));
   const sameAttributes = (text: readonly string[]): readonly string[] =>

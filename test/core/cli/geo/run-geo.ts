@@ -1,14 +1,17 @@
-/** Runs geo in this process, and keeps all that it prints as one text. */
+/** Runs geo in this process. */
 import { geoProgram } from '../../../../site/geo-with-kinds.ts';
+import { recordingTerminal } from '../terminal/recording-terminal.ts';
 
-export async function geo(words: readonly string[]) {
-  let text = '';
-  const add = (part: string): void => void (text += part);
-  const code = await geoProgram(words, {
-    out: add,
-    err: add,
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, text };
+/** Keeps stdout and stderr apart. */
+export async function runGeo(words: readonly string[]) {
+  const { terminal, printed } = recordingTerminal();
+  const code = await geoProgram(words, terminal);
+  return { code, out: printed.out, err: printed.err };
+}
+
+/** Keeps all that geo prints as one text. */
+export async function geoText(words: readonly string[]) {
+  const { terminal, printed } = recordingTerminal();
+  const code = await geoProgram(words, terminal);
+  return { code, text: printed.text };
 }

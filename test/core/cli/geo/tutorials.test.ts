@@ -1,10 +1,10 @@
 // The commands of the tutorials, with geo for pcs: they work, or say in one line what to use instead.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geoProgram } from '../../../../site/geo-with-kinds.ts';
+import { expect, test } from 'vitest';
 import { describeWith } from '../../../support/requirements.ts';
+import { folderForAllTests } from '../../../support/test-folder.ts';
+import { geoText } from './run-geo.ts';
 
 const text = readFileSync(join(import.meta.dirname, 'tutorials.txt'), 'utf8');
 const base = readFileSync(join(import.meta.dirname, 'pcs/base.xml'), 'utf8');
@@ -19,28 +19,19 @@ const chapters = text
   });
 
 describeWith(['linux', 'ocf-agents'], 'the tutorials', () => {
-  let folder = '';
-  beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'tutorials-'));
-  });
-  afterAll(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = folderForAllTests('tutorials');
 
-  async function geo(line: string): Promise<{ code: number; text: string }> {
-    let said = '';
-    const say = (part: string): void => void (said += part);
-    const terminal = { out: say, err: say, isWatched: false, isOutWatched: false };
+  function geo(line: string) {
     const isAboutAgents =
       /^(resource (standards|providers|agents|list|describe)|stonith (list|describe)|cluster [a-bd-z])/.test(
         line,
       );
-    const where = isAboutAgents ? [] : ['-f', join(folder, 'cib.xml')];
-    return { code: await geoProgram([...where, ...line.split(' ')], terminal), text: said };
+    const where = isAboutAgents ? [] : ['-f', join(folder.path, 'cib.xml')];
+    return geoText([...where, ...line.split(' ')]);
   }
 
   test.each(chapters)('$title', { timeout: 120_000 }, async ({ lines }) => {
-    writeFileSync(join(folder, 'cib.xml'), base);
+    writeFileSync(join(folder.path, 'cib.xml'), base);
     for (const line of lines) {
       const [words = '', says] = line.replace(/^- /, '').split(' => ');
       const { code, text: said } = await geo(words);

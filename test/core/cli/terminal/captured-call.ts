@@ -1,6 +1,7 @@
 // Runs lines of a program whose commands do nothing but remember how they were called.
 import type { Call, Program } from '../../../../core/cli/terminal/command.ts';
 import { runLine } from '../../../../core/cli/terminal/run-program.ts';
+import { recordingTerminal } from './recording-terminal.ts';
 
 export interface Captured {
   readonly code: number;
@@ -11,20 +12,15 @@ export interface Captured {
 }
 
 export async function capturedCall(program: Program, argv: readonly string[]): Promise<Captured> {
-  let [out, err] = ['', ''];
   const calls: Call[] = [];
   const run = (call: Call): Promise<number> => {
     calls.push(call);
     return Promise.resolve(0);
   };
   const commands = program.commands.map((command) => ({ ...command, run }));
-  const code = await runLine({ ...program, commands }, argv, {
-    out: (text) => void (out += text),
-    err: (text) => void (err += text),
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, out, err, call: calls[0] ?? null };
+  const { terminal, printed } = recordingTerminal();
+  const code = await runLine({ ...program, commands }, argv, terminal);
+  return { code, out: printed.out, err: printed.err, call: calls[0] ?? null };
 }
 
 /** `grant t -F -c x`: the first name of the command, its words and its options with their values. */

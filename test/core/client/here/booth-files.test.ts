@@ -10,36 +10,21 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { geo as geoTable, geoProgram } from '../../../../site/geo-with-kinds.ts';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { geo as geoTable } from '../../../../site/geo-with-kinds.ts';
 import { readLocalFile } from '../../../../core/client/here/config-file.ts';
 import { lockFolder } from '../../../../core/host/lock-file.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
+import { runGeo } from '../../cli/geo/run-geo.ts';
 
-let folder: TemporaryDirectory;
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('booth-files');
-});
-afterEach(() => folder.remove());
+const folder = folderForEachTest('booth-files');
 
 const at = (name: string): string => join(folder.path, name);
 const text = (name: string): string => readFileSync(at(name), 'utf8');
 const modeOf = (name: string): string => (statSync(at(name)).mode & 0o7777).toString(8);
 const names = (): readonly string[] => readdirSync(folder.path).sort();
 
-async function geo(...argv: readonly string[]) {
-  let [out, err] = ['', ''];
-  const code = await geoProgram(['booth', ...argv], {
-    out: (part) => void (out += part),
-    err: (part) => void (err += part),
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, out, err };
-}
+const geo = (...argv: readonly string[]) => runGeo(['booth', ...argv]);
 /** A line on `ring.conf`. */
 const line = (words: string) => geo(...words.split(' '), '-c', at('ring.conf'));
 const detached = (words: string) =>

@@ -2,22 +2,17 @@ import { createServer, type Server } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { askCib, type CibRequest } from '../../../../core/client/here/cib-requests.ts';
 import { localSocketIn } from '../../../../core/client/here/member-and-key.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('cib-requests');
 let daemon: Server;
 beforeEach(async () => {
-  folder = await makeTemporaryDirectory('cib-requests');
   // Takes a request, and ends without an answer.
   daemon = createServer((socket) => socket.once('data', () => socket.end()));
   await new Promise<void>((resolve) => daemon.listen(localSocketIn(folder.path), resolve));
 });
 afterEach(async () => {
   await new Promise((resolve) => daemon.close(resolve));
-  await folder.remove();
 });
 
 test.each<[CibRequest, string]>([

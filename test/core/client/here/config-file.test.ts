@@ -1,16 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import {
-  mkdtempSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-  chmodSync,
-  mkdirSync,
-  truncateSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { symlinkSync, writeFileSync, chmodSync, mkdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parseAddress } from '../../../../core/base/address.ts';
 import {
   localConfigPath,
@@ -19,18 +10,13 @@ import {
 } from '../../../../core/client/here/config-file.ts';
 import { configPath } from '../../../../core/base/config-path.ts';
 import { resolveHostName } from '../../../../core/client/here/host-names.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder = '';
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'geobooth-config-'));
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = folderForEachTest('config');
 
 const RING = 'site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = 192.0.2.3\n';
 const put = (name: string, content: string | Uint8Array, mode = 0o644): string => {
-  const path = join(folder, name);
+  const path = join(folder.path, name);
   writeFileSync(path, content);
   chmodSync(path, mode);
   return path;
@@ -94,7 +80,7 @@ test('both files are read', async () => {
     config: { name: 'geo', path },
     local: { self: '192.0.2.1' },
     problems: [],
-    localPath: join(folder, 'geo.local.conf'),
+    localPath: join(folder.path, 'geo.local.conf'),
   });
 });
 
@@ -104,7 +90,7 @@ test('the local file may be absent, and its problems are told with the others', 
   put('geo.local.conf', 'x = 1');
   const { config, problems } = await readConfigFile(path);
   expect(config).not.toBeNull();
-  expect(problems.map(({ where }) => where?.file)).toEqual([join(folder, 'geo.local.conf')]);
+  expect(problems.map(({ where }) => where?.file)).toEqual([join(folder.path, 'geo.local.conf')]);
 });
 
 test('host names are resolved once each, before parsing', async () => {
@@ -143,20 +129,20 @@ test('a zone that exists is dropped', async () => {
 
 test('symbolic links are followed', async () => {
   put('real.conf', RING);
-  symlinkSync(join(folder, 'real.conf'), join(folder, 'geo.conf'));
-  expect((await readConfigFile(join(folder, 'geo.conf'))).config?.name).toBe('geo');
+  symlinkSync(join(folder.path, 'real.conf'), join(folder.path, 'geo.conf'));
+  expect((await readConfigFile(join(folder.path, 'geo.conf'))).config?.name).toBe('geo');
 });
 
 test('what cannot be a configuration file is refused with the reason', async () => {
-  mkdirSync(join(folder, 'folder'));
-  execFileSync('mkfifo', [join(folder, 'pipe')]);
+  mkdirSync(join(folder.path, 'folder'));
+  execFileSync('mkfifo', [join(folder.path, 'pipe')]);
   const huge = put('huge', '');
   truncateSync(huge, 1024 * 1024 + 1);
   const messages = await Promise.all(
     ['missing', 'folder', 'pipe', 'huge', 'missing/x'].map(async (name) => {
-      const { config, problems } = await readConfigFile(join(folder, name));
+      const { config, problems } = await readConfigFile(join(folder.path, name));
       expect(config).toBeNull();
-      return problems.map(({ code, message }) => `${code}: ${message.replace(folder, '…')}`);
+      return problems.map(({ code, message }) => `${code}: ${message.replace(folder.path, '…')}`);
     }),
   );
   expect(messages).toEqual([
@@ -193,10 +179,12 @@ test.each([0o640, 0o604, 0o644])('a key of mode %o is exposed', async (mode) => 
 test('a key that is missing, no file or far too large is refused', async () => {
   const huge = put('huge', new Uint8Array(4097), 0o600);
   const largest = put('largest', new Uint8Array(4096), 0o600);
-  expect(await readAuthFile(join(folder, 'x'))).toMatchObject({
+  expect(await readAuthFile(join(folder.path, 'x'))).toMatchObject({
     error: { code: 'authfile-missing' },
   });
-  expect(await readAuthFile(folder)).toMatchObject({ error: { code: 'authfile-not-regular' } });
+  expect(await readAuthFile(folder.path)).toMatchObject({
+    error: { code: 'authfile-not-regular' },
+  });
   expect(await readAuthFile('/dev/null')).toMatchObject({
     error: { code: 'authfile-not-regular' },
   });

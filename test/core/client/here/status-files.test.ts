@@ -1,19 +1,11 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { type ClusterReport, emptyReport } from '../../../../core/cluster/cib/cluster-report.ts';
 import { readClusterReport, reportKeeper } from '../../../../core/client/here/status-files.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
-
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('cluster-report');
-});
-afterEach(() => folder.remove());
+const folder = folderForEachTest('cluster-report');
 
 const report = (tookMs: number | null): ClusterReport => ({
   drains: [

@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Alert } from '../../../../core/ring/alert/alert.ts';
 import type { Problem } from '../../../../core/base/problem.ts';
 import {
@@ -10,8 +10,8 @@ import {
   type AlertTarget,
 } from '../../../../core/daemon/alert/run-agents.ts';
 import { timestampText } from '../../../../core/daemon/alert/timestamp.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForAllTests } from '../../../support/test-folder.ts';
 
 const alert = (resource: string): Alert => ({
   kind: 'resource',
@@ -28,7 +28,7 @@ const alert = (resource: string): Alert => ({
 const at = { node: 'node1', timeEpochMs: 1_700_000_000_123 };
 
 describe('alert agents', () => {
-  let folder: Awaited<ReturnType<typeof makeTemporaryDirectory>>;
+  const folder = folderForAllTests('alerts');
   const findings: string[] = [];
   const runner = () =>
     runAgents({
@@ -53,11 +53,6 @@ describe('alert agents', () => {
   };
   const written = ({ path }: AlertTarget): readonly string[] =>
     existsSync(`${path}.out`) ? readFileSync(`${path}.out`, 'utf8').trimEnd().split('\n') : [];
-
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('alerts');
-  });
-  afterAll(() => folder.remove());
 
   it('are run for each event in order, with both spellings and their own options', async () => {
     const words = 'CRM_alert_kind CRM_notify_rsc CRM_notify_task CRM_alert_exec_time';

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { postWebhook } from '../../../../core/daemon/alert/post-webhook.ts';
 import { makePem } from '../../../../core/host/make-certificate.ts';
 import { webhookMessage } from '../../../../core/ring/alert/webhook.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
+import { folderForAllTests } from '../../../support/test-folder.ts';
 
 const pem = makePem('127.0.0.1');
 const certificate = new X509Certificate(pem);
@@ -27,17 +27,15 @@ const proxy = createProxy().on('connect', (request, client) => {
   });
   for (const socket of [client, server]) socket.on('error', () => undefined);
 });
-let folder: Awaited<ReturnType<typeof makeTemporaryDirectory>>;
+const folder = folderForAllTests('webhook');
 
 beforeAll(async () => {
-  folder = await makeTemporaryDirectory('webhook');
   for (const server of [receiver, proxy])
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
 });
 beforeEach(() => void (tunnels = []));
-afterAll(async () => {
+afterAll(() => {
   for (const server of [receiver, proxy]) server.close();
-  await folder.remove();
 });
 
 function file(content: string | Uint8Array = certificate.toString()): string {

@@ -4,23 +4,18 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { handlerWatch, type HandlerWatch } from '../../../../core/daemon/handler/handler-watch.ts';
 import type { HandlerExit, HandlerRun } from '../../../../core/ring/member/ports.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('handler-watch');
 let watch: HandlerWatch;
 let allowed: readonly string[];
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('handler-watch');
+beforeEach(() => {
   allowed = [];
   watch = handlerWatch({ graceMs: 200, mayTry: (ticket) => allowed.includes(ticket) });
 });
 afterEach(async () => {
   await watch.close();
-  await folder.remove();
 });
 
 function handler(script: string): HandlerRun {

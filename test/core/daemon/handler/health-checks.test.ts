@@ -3,8 +3,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { unfitBecause, watchHealth } from '../../../../core/daemon/handler/health-checks.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 const failing = (score: number) => ({ check: { score }, fault: 'it failed' });
 const passing = (score: number) => ({ check: { score }, fault: null });
@@ -20,7 +20,7 @@ test.each([
 });
 
 test('a site is unfit until its checks have passed, and again when they fail', async () => {
-  const folder = await makeTemporaryDirectory('health');
+  const folder = await folderForThisTest('health');
   const flag = join(folder.path, 'gateway-is-there');
   writeFileSync(flag, '');
   const check = { score: 1, everyMs: 100, program: '/usr/bin/test', args: ['-e', flag] };
@@ -33,11 +33,10 @@ test('a site is unfit until its checks have passed, and again when they fail', a
   await waitUntil('the check to fail', () => told.at(-1) !== null);
   expect(told.at(-1)).toBe('health checks pass 0 of 1 points: /usr/bin/test failed (exit code 1)');
   await watch.close();
-  await folder.remove();
 });
 
 test('the end of the daemon ends a check that still runs', async () => {
-  const folder = await makeTemporaryDirectory('health');
+  const folder = await folderForThisTest('health');
   const pidFile = join(folder.path, 'pid');
   const script = `echo $$ > ${pidFile}; exec sleep 60`;
   const check = { score: 1, everyMs: 60_000, program: '/bin/sh', args: ['-c', script] };
@@ -49,5 +48,4 @@ test('the end of the daemon ends a check that still runs', async () => {
   );
   await watch.close();
   await waitUntil('the check to end', () => !existsSync(`/proc/${String(pid)}`));
-  await folder.remove();
 });

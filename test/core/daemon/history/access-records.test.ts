@@ -1,8 +1,7 @@
 /** The records for an audit, from the log event to the file and back. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { accessEvent } from '../../../../core/base/access-event.ts';
 import { recordEvents } from '../../../../core/daemon/history/follow-log.ts';
 import { readHistory } from '../../../../core/daemon/history/read-history.ts';
@@ -13,17 +12,17 @@ import {
 } from '../../../../core/daemon/history/waiting-events.ts';
 import { nodeFiles } from '../../../../core/host/node-files.ts';
 import { writtenRecord } from '../../../../core/ring/history/record.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 const requester = { credential: 'token abc of alice', address: '192.0.2.7' };
 const nowhere = { write: () => undefined };
 
 test('the events of geo host serve and of the daemon reach the history, in a form that older releases can show', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'geobooth-access-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
-  keepingAccessEvents(nowhere, dir, () => 1).write(
+  const dir = await folderForThisTest('access');
+  keepingAccessEvents(nowhere, dir.path, () => 1).write(
     accessEvent('key-sent', 'sent\nthe key', requester),
   );
-  await expect.poll(() => waitingDrafts(dir)).toHaveLength(1);
+  await expect.poll(() => waitingDrafts(dir.path)).toHaveLength(1);
 
   const history = recordEvents({ self: '10.0.0.1', epochMs: () => 2 });
   const listener = {
@@ -33,12 +32,12 @@ test('the events of geo host serve and of the daemon reach the history, in a for
   };
   history.open({
     files: nodeFiles,
-    dir,
+    dir: dir.path,
     listener,
     onFinding: (found) => expect.fail(found.message),
   });
-  takeOverWaiting(history, dir);
-  await expect.poll(() => existsSync(join(dir, 'history.waiting'))).toBe(false);
+  takeOverWaiting(history, dir.path);
+  await expect.poll(() => existsSync(join(dir.path, 'history.waiting'))).toBe(false);
   const log = history.recording(nowhere);
   log.write(
     accessEvent('config-pushed', 'already had booth.conf', requester, { isChanged: false }),
@@ -46,7 +45,7 @@ test('the events of geo host serve and of the daemon reach the history, in a for
   log.write(accessEvent('force-asked', 'asked to force a grant', requester, { ticket: 'db' }));
   await history.close();
 
-  const { records, faults } = (await readHistory(nodeFiles, dir)).value;
+  const { records, faults } = (await readHistory(nodeFiles, dir.path)).value;
   expect(faults).toEqual([]);
   expect(records).toMatchObject([
     {

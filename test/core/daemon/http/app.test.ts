@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { TASK_ABANDONED_MS } from '../../../../core/api/task-routes.ts';
 import { buildApp, type App } from '../../../../core/daemon/http/app.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { apiWorld, tokensIn, type PlayedWorld } from './api-world.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 let world: PlayedWorld;
 let app: App;
@@ -67,8 +67,7 @@ test.each([
 ])('a task that nobody has asked about for %i ms was abandoned: %s', async (ms, wasAbandoned) => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
-  const folder = await makeTemporaryDirectory('task');
-  onTestFinished(() => folder.remove());
+  const folder = await folderForThisTest('task');
   writeFileSync(join(folder.path, 'geo'), 'setTimeout(() => {}, 60_000);');
   const { argv } = process;
   process.argv = ['node', join(folder.path, 'geo')];

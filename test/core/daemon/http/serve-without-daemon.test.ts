@@ -1,16 +1,13 @@
 /** Who answers for a host: the service, or a daemon that claims the place. */
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { askToLeave } from '../../../../core/daemon/http/host-claim.ts';
 import { takeTurns, type Turns } from '../../../../core/daemon/http/serve-without-daemon.ts';
 import { listenLocally } from '../../../../core/daemon/http/listen.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { freezeTimers } from '../../../support/frozen-timers.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('host-turns');
 let turns: Turns | null = null;
 let isServing = false;
 const log = { write: () => undefined };
@@ -29,13 +26,9 @@ const begin = async (): Promise<void> => {
   turns = taken.value;
 };
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('host-turns');
-});
 afterEach(async () => {
   await turns?.end();
   turns = null;
-  await folder.remove();
 });
 
 test('a daemon has the place when it is told so, and gives it back by ending', async () => {

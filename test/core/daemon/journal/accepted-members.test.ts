@@ -1,17 +1,16 @@
 /** A start that the journal forbids succeeds once, if an operator has accepted these very members (R18). */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { acceptMembers, listsAtStart } from '../../../../core/daemon/journal/accepted-members.ts';
 import { listsAfter } from '../../../../core/ring/member/member-list.ts';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 const { members: all } = ringConfig(5, 0, []);
 const [before, now, others] = [all.slice(0, 3), all.slice(2, 5), all.slice(1, 4)];
 
 test('what was accepted counts for one start and for no other list', async () => {
-  const { path: stateDir, remove } = await makeTemporaryDirectory('accepted');
-  onTestFinished(remove);
+  const { path: stateDir } = await folderForThisTest('accepted');
   const events: LogEvent[] = [];
   const log = { write: (event: LogEvent) => void events.push(event) };
   const start = (members: typeof now) =>

@@ -1,23 +1,18 @@
 import { chmod, mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, describe, it } from 'vitest';
+import { beforeEach, expect, describe, it } from 'vitest';
 import { nodeFiles } from '../../../../core/host/node-files.ts';
 import { openJournal } from '../../../../core/daemon/journal/open-journal.ts';
 import { describeWith } from '../../../support/requirements.ts';
 import { runOrThrow } from '../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { openSession } from './journal-session.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('journal');
 let dir: string;
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('journal');
+beforeEach(() => {
   dir = join(folder.path, 'state', 'booth');
 });
-afterEach(() => folder.remove());
 
 describe('the journal on a real disk', () => {
   it('makes its directory, private, and finds everything again', async () => {

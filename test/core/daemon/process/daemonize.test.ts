@@ -1,15 +1,12 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { startInBackground, takeReadyReport } from '../../../../core/daemon/process/daemonize.ts';
 import { bundleProgram } from '../../../support/bundle-program.ts';
 import { signalProcess } from '../../../support/process-tree.ts';
 import { runCommand } from '../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
 /** Parent and child in one program, as boothd is; the first argument says how the child fares. */
 const source = `
@@ -44,14 +41,12 @@ const source = `
     setInterval(() => {}, 1000);
   }`;
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('daemonize');
 let program: string;
 beforeEach(async () => {
-  folder = await makeTemporaryDirectory('daemonize');
   program = join(folder.path, 'boothd');
   await bundleProgram(source, import.meta.dirname, program);
 });
-afterEach(() => folder.remove());
 
 const start = (how: string) =>
   runCommand(process.execPath, [program, how, '-c', '/etc/booth/booth.conf']);

@@ -1,15 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { after } from '../../../../core/base/instant.ts';
 import type { DaemonSettings } from '../../../../core/daemon/settings.ts';
 import { ownSite } from '../../../../core/daemon/site/own-site.ts';
 import type { Sharing } from '../../../../core/daemon/site/share-with-nodes.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { key, openDesk } from '../../ring/member/desk.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 test('the end of the old key is shared with the other nodes before it is confirmed', async () => {
-  const folder = await makeTemporaryDirectory('own-site');
-  onTestFinished(() => folder.remove());
+  const folder = await folderForThisTest('own-site');
   const { member, moment } = openDesk({});
   member.formerKey = { key, until: after(moment().now, 60_000) };
   for (const peer of member.peers.values()) peer.hasNewKey = true;

@@ -1,18 +1,13 @@
 /** What the ring's key and the site's key allow on the ring's port. */
 import { expect, test } from 'vitest';
-import { assert } from '../../../../core/base/assert.ts';
 import { onClientRequest } from '../../../../core/ring/member/client-requests.ts';
-import { loadKey, sign } from '../../../../core/ring/wire/authentication.ts';
+import { sign } from '../../../../core/ring/wire/authentication.ts';
 import { encodeRequest } from '../../../../core/ring/wire/encode.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { openRig } from '../../daemon/manual-ports.ts';
 import { changeKey, endFormerKey, formerKey } from '../../../../core/ring/member/key-rotation.ts';
+import { keyOf } from '../wire/keys.ts';
 
-const keyOf = (text: string) => {
-  const key = loadKey(Buffer.from(text));
-  assert(key.ok, 'a key');
-  return key.value;
-};
 const keys = { ring: keyOf('the key of the ring'), site: keyOf('the key of the site') };
 const config = ringConfig(2, 1, ['expire = 10', 'timeout = 1', 'retries = 3']);
 const [self, other, arbitrator] = config.members.map(({ address }) => address.text);

@@ -17,11 +17,10 @@ import {
   startFresh,
   voteFor,
   gateOpensAt,
+  forced,
+  voteRequest,
 } from './bench.ts';
 
-const forced = { kind: 'grant', request: 1, isForced: true, isWaitingForCommit: true } as const;
-const voteRequest = (from: typeof B, term: number, part = {}) =>
-  ({ command: 'req-vote', leader: from.id, term, reason: 'ticket-lost', ...part }) as const;
 const index = { command: 'my-index', request: 'status' } as const;
 
 describe('holding longer than the others promised', () => {

@@ -1,16 +1,10 @@
 import { expect, test } from 'vitest';
-import { assert } from '../../../../core/base/assert.ts';
-import { loadKey } from '../../../../core/ring/wire/authentication.ts';
 import { decodeAnswer } from '../../../../core/ring/wire/decode-answer.ts';
 import { decodeRequest } from '../../../../core/ring/wire/decode-request.ts';
 import { encodeAnswer, encodeRequest } from '../../../../core/ring/wire/encode.ts';
 import { decryptText, encryptText } from '../../../../core/ring/wire/encryption.ts';
+import { keyOf } from './keys.ts';
 
-const keyOf = (text: string) => {
-  const key = loadKey(Buffer.from(text));
-  assert(key.ok, 'a key');
-  return key.value;
-};
 const [key, other] = [keyOf('the key of the ring'), keyOf('the key of another ring')];
 const sentAt = { secs: 1_700_000_000, usecs: 5 };
 const text = '{"resource":"geheim-ü"}';

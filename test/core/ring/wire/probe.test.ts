@@ -1,12 +1,8 @@
 import { expect, test } from 'vitest';
 import { memberIdOf } from '../../../../core/base/address.ts';
-import { loadKey } from '../../../../core/ring/wire/authentication.ts';
 import { encodeProbe, isProbe, openProbe } from '../../../../core/ring/wire/probe.ts';
+import { keyOf } from './keys.ts';
 
-const keyOf = (text: string) => {
-  const key = loadKey(new TextEncoder().encode(text));
-  return key.ok ? key.value : null;
-};
 const key = keyOf('the key of the ring');
 const probe = { command: 'ping', from: memberIdOf(5), nonce: 0xffff_fffe } as const;
 const sentAt = { secs: 1, usecs: 2 };

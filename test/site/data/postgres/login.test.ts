@@ -1,9 +1,8 @@
 /** What the SQL client gives to a server that may be an impostor. The servers are mocks on the loopback interface. */
 import { createHash, createHmac, pbkdf2Sync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
@@ -12,6 +11,7 @@ import { basicPolicy } from '../../../../site/data/postgres/decide/access-policy
 import { adminConsole } from '../../../../site/data/postgres/poolers/admin-console.ts';
 import { faultOfOwnLogin } from '../../../../site/data/postgres/server/check-certificates.ts';
 import { connectToSite } from '../../../../site/data/postgres/server/connection.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 const PASSWORD = 'the secret';
 const pem = makePem('127.0.0.1');
@@ -147,9 +147,8 @@ test.each([
 ] as const)(
   'a site checks the certificate that its server has loaded (%#)',
   async (kind, authority, nowMs, fault) => {
-    const folder = mkdtempSync(join(tmpdir(), 'geobooth-login-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const ca = join(folder, 'ca.crt');
+    const folder = await folderForThisTest('login');
+    const ca = join(folder.path, 'ca.crt');
     writeFileSync(ca, authority);
     const { port } = await mock(kind, true);
     const access = { policy: { ...basicPolicy, tls: { ca } }, sites: {} };

@@ -1,12 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { keepPacemakerRunning } from '../../../../site/data/postgres/keeper/oom-policy.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 test("only Pacemaker's unit gets the drop-in, and systemd reloads until that has worked once", async () => {
-  const { path, remove } = await makeTemporaryDirectory('units');
-  onTestFinished(remove);
+  const { path } = await folderForThisTest('units');
   const reload = vi
     .fn<() => Promise<void>>()
     .mockRejectedValueOnce(new Error('busy'))

@@ -9,7 +9,7 @@ import { runTransfer } from '../../../../site/data/postgres/copy/progress.ts';
 import { stallWatch, workWithPrograms } from '../../../../site/data/postgres/server/work-done.ts';
 import { runAsOwner } from '../../../../site/data/postgres/server/programs.ts';
 import { childrenOf, processFile } from '../../../../site/data/postgres/server/server.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 const owner = userInfo();
 const WITH_CHILD = ['sh', '-c', 'sleep 60 & echo $! >&2; wait'];
@@ -50,8 +50,7 @@ test('a program and its children end when the caller is killed', async () => {
 });
 
 test('a copy runs while it advances, and is ended when it only repeats its progress', async () => {
-  const directory = await makeTemporaryDirectory('copy');
-  onTestFinished(() => directory.remove());
+  const directory = await folderForThisTest('copy');
   const script = `for n in 1 2 3 4 5 6 $(yes 6 | head -n 200); do echo "$n/10 kB (\${n}0%), 0/1 tablespace" >&2; sleep 0.3; done`;
   writeFileSync(join(directory.path, 'pg_basebackup'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   const [server, seen] = [
@@ -82,8 +81,7 @@ test('a recovery advances while a program of it works, but not while that only s
 });
 
 test('an upgrade is noticed even if the new program has the inode of the old one', async () => {
-  const directory = await makeTemporaryDirectory('program');
-  onTestFinished(() => directory.remove());
+  const directory = await folderForThisTest('program');
   const program = join(directory.path, 'keeper');
   writeFileSync(program, 'old');
   const before = identityOfProgram(program);

@@ -2,16 +2,15 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { appendChunk, readChunk } from '../../../../site/data/postgres/keeper/wal-chunks.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 const segmentBytes = 1 << 20;
 const segment = (timeline: number) => `0000000${String(timeline)}0000000000000000`;
 
 async function siteWith(files: Record<string, Buffer | string>) {
-  const directory = await makeTemporaryDirectory('wal');
-  onTestFinished(() => directory.remove());
+  const directory = await folderForThisTest('wal');
   const folder = join(directory.path, 'pg_wal');
   mkdirSync(folder);
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);

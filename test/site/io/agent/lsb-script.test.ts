@@ -1,24 +1,16 @@
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import type {
-  AgentOperation,
-  OperationOutcome,
-} from '../../../../core/cluster/transition/operation.ts';
+import { beforeEach, expect, it } from 'vitest';
+import type { AgentOperation } from '../../../../core/cluster/transition/operation.ts';
 import type { AgentFolders } from '../../../../core/host/agent-folders.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { foldersIn, installScript, operationOf, outcomeIn } from '../agents-on-disk.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('lsb-script');
 let folders: AgentFolders;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('lsb-script');
+beforeEach(() => {
   folders = foldersIn(folder.path);
 });
-afterEach(() => folder.remove());
 
 const install = (name: string, script: string): string =>
   installScript(join(folders.initScripts, name), script);
@@ -29,7 +21,7 @@ const lsb = (name: string, action: string, agentClass = 'lsb'): AgentOperation =
     parameters: { ignored: 'yes' },
     timeoutMs: 5000,
   });
-const run = (operation: AgentOperation): Promise<OperationOutcome> => outcomeIn(folders, operation);
+const run = (operation: AgentOperation) => outcomeIn(folders, operation);
 
 it.each([
   [0, 0],

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type {
   NodeAttribute,
   OperationOutcome,
@@ -9,20 +9,15 @@ import { type AgentFolders, usualFolders } from '../../../../core/host/agent-fol
 import { agentRuns } from '../../../../site/io/agent/agent-runs.ts';
 import { openAttributeStore } from '../../../../site/io/agent/node-attributes.ts';
 import { describeWith } from '../../../support/requirements.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { foldersIn, installOcf, operationOf, type OperationChanges } from '../agents-on-disk.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('node-attributes');
 let folders: AgentFolders;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('node-attributes');
+beforeEach(() => {
   folders = foldersIn(folder.path);
 });
-afterEach(() => folder.remove());
 
 /** Runs actions of one agent, one after the other, as the daemon does. */
 async function runAll(

@@ -1,33 +1,29 @@
 import { chmodSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type {
   AgentOperation,
   OperationOutcome,
 } from '../../../../core/cluster/transition/operation.ts';
 import type { AgentFolders } from '../../../../core/host/agent-folders.ts';
 import { runOperation } from '../../../../site/io/agent/run-operation.ts';
+import { isRunning } from '../../../support/daemon-process.ts';
 import { childrenOf, signalProcess } from '../../../support/process-tree.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { foldersIn, installOcf, operationOf, outcomeIn } from '../agents-on-disk.ts';
 import { freezeTimers } from '../../../support/frozen-timers.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('ocf-agent');
 let folders: AgentFolders;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('ocf-agent');
+beforeEach(() => {
   folders = foldersIn(folder.path);
 });
-afterEach(() => folder.remove());
 
 /** Installs an agent made of one shell script. */
 const install = (type: string, script: string): string => installOcf(folders, type, script);
-const run = (operation: AgentOperation): Promise<OperationOutcome> => outcomeIn(folders, operation);
+const run = (operation: AgentOperation) => outcomeIn(folders, operation);
 
 /** Lets the operation time out, but only after its agent has written so many lines to the file. */
 async function timeOut(
@@ -45,14 +41,6 @@ async function timeOut(
   vi.useRealTimers();
   return outcome;
 }
-
-const isAlive = (pid: number): boolean => {
-  try {
-    return !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ');
-  } catch {
-    return false;
-  }
-};
 
 describe('running an OCF agent', () => {
   it('gives exactly the environment of the contract and nothing of the daemon', async () => {
@@ -137,7 +125,7 @@ describe('running an OCF agent', () => {
     expect(result).toMatchObject({ status: 'timeout', returnCode: 1 });
     expect(result.exitReason).toBe('did not finish within 0.3 s');
     const child = Number(readFileSync(pidFile, 'utf8'));
-    await waitUntil('the grandchild to be gone', () => !isAlive(child));
+    await waitUntil('the grandchild to be gone', () => !isRunning(child));
   });
 
   it('leaves alone the service that a successful start left running with its output open', async () => {
@@ -146,7 +134,7 @@ describe('running an OCF agent', () => {
     const result = await run(operationOf('service', 'start'));
     const service = Number(readFileSync(pidFile, 'utf8'));
     expect(result.returnCode).toBe(0);
-    expect(isAlive(service)).toBe(true);
+    expect(isRunning(service)).toBe(true);
     signalProcess(service, 'SIGKILL');
   });
 
@@ -266,8 +254,8 @@ describe('an agent that misbehaves', () => {
     expect(outcome.status).toBe('timeout');
     const children = readFileSync(pids, 'utf8').trim().split('\n').map(Number);
     expect(children).toHaveLength(3);
-    await waitUntil('its children to be gone', () => children.every((pid) => !isAlive(pid)));
-    const zombies = childrenOf(process.pid).filter((pid) => !isAlive(pid));
+    await waitUntil('its children to be gone', () => children.every((pid) => !isRunning(pid)));
+    const zombies = childrenOf(process.pid).filter((pid) => !isRunning(pid));
     expect(zombies).toEqual([]);
   });
 

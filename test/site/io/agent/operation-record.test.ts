@@ -1,28 +1,23 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import {
   type OperationRecords,
   endNotedOperations,
   noteOperation,
   recordsOf,
 } from '../../../../site/io/agent/operation-record.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('operations');
 let records: OperationRecords;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('operations');
+beforeEach(() => {
   records = recordsOf(folder.path, join(folder.path, 'run'));
   mkdirSync(records.folders[0], { recursive: true });
 });
-afterEach(() => folder.remove());
 
 const begin = (script: string) => {
   const child = spawn('/bin/sh', ['-c', script], { detached: true, stdio: 'ignore' });

@@ -1,7 +1,7 @@
 // A promotable agent of Pacemaker's, action by action.
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { agentEnvironment } from '../../../../core/cluster/transition/agent-environment.ts';
 import type { NotifyCall } from '../../../../core/cluster/scheduler/notification.ts';
 import type { CloneCall } from '../../../../core/cluster/transition/clone-environment.ts';
@@ -13,11 +13,8 @@ import {
 import type { OperationOutcome } from '../../../../core/cluster/transition/operation.ts';
 import { usualFolders } from '../../../../core/host/agent-folders.ts';
 import { describeWith } from '../../../support/requirements.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { foldersIn, outcomeIn } from '../agents-on-disk.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
 const clone: CloneCall = {
   instance: 0,
@@ -43,16 +40,14 @@ const clone: CloneCall = {
 const agent = { class: 'ocf', provider: 'pacemaker', type: 'Stateful' };
 
 describeWith(['linux', 'ocf-agents'], 'ocf:pacemaker:Stateful', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForEachTest('stateful');
   let seen: string;
   let state: string;
 
-  beforeEach(async () => {
-    folder = await makeTemporaryDirectory('stateful');
+  beforeEach(() => {
     seen = join(folder.path, 'environment');
     state = join(folder.path, 'Stateful-S.state');
   });
-  afterEach(() => folder.remove());
 
   function ask(
     asked: OperationRequest,

@@ -1,33 +1,28 @@
 // Answers of systemctl, mostly from a fake one. Units of a real systemd are in test/processes/real-systemd.test.ts.
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import type {
   AgentOperation,
   OperationOutcome,
 } from '../../../../core/cluster/transition/operation.ts';
 import type { AgentFolders } from '../../../../core/host/agent-folders.ts';
 import { runOperation } from '../../../../site/io/agent/run-operation.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { foldersIn, installScript, operationOf, outcomeIn } from '../agents-on-disk.ts';
 import { testWith } from '../../../support/requirements.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('systemd-unit');
 let folders: AgentFolders;
 let calls: string;
 let state: string;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('systemd-unit');
+beforeEach(() => {
   folders = foldersIn(folder.path);
   calls = join(folder.path, 'calls');
   state = join(folder.path, 'state');
 });
-afterEach(() => folder.remove());
 
 /** A fake systemctl that records its calls and prints the state file. */
 function installSystemctl(onAction = 'exit 0'): void {
@@ -45,7 +40,7 @@ const show = (active: string, more = 'LoadState=loaded\nResult=success'): void =
 
 const unit = (action: string, type = 'nginx', timeoutMs = 5000): AgentOperation =>
   operationOf(type, action, { agent: { class: 'systemd', provider: null, type }, timeoutMs });
-const run = (operation: AgentOperation): Promise<OperationOutcome> => outcomeIn(folders, operation);
+const run = (operation: AgentOperation) => outcomeIn(folders, operation);
 
 describe('a systemd unit', () => {
   it.each([

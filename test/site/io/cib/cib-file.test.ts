@@ -1,6 +1,6 @@
 import {
   existsSync,
-  mkdtempSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -8,7 +8,6 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Problem } from '../../../../core/base/problem.ts';
@@ -26,6 +25,7 @@ import {
 } from '../../../../core/cluster/xml/element.ts';
 import { type CibFile, openCibFile } from '../../../../site/io/cib/cib-file.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
 const nowEpochMs = 1_795_178_304_693;
 const node = { id: '1', name: 'alpha' };
@@ -35,24 +35,22 @@ const withWeb = formatXml(emptyCib(node, nowEpochMs)).replace(
   `<resources>${web}</resources>`,
 );
 
-let folder = '';
+const folder = folderForEachTest('cib-file');
 let opened: CibFile[] = [];
 let findings: Problem[] = [];
 let foreign: XmlElement[] = [];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'cib-file-'));
   [opened, findings, foreign] = [[], [], []];
 });
 
 afterEach(async () => {
   for (const file of opened) await file.close();
-  rmSync(folder, { recursive: true });
 });
 
 const tryOpen = async () => {
   const result = await openCibFile({
-    folder,
+    folder: folder.path,
     node,
     nowEpochMs: () => nowEpochMs,
     onFinding: (found) => findings.push(found),
@@ -68,18 +66,18 @@ const openFile = async (): Promise<CibFile> => {
   return result.value;
 };
 
-const cibPath = (): string => join(folder, 'cib.xml');
+const cibPath = (): string => join(folder.path, 'cib.xml');
 const onDisk = (): string => readFileSync(cibPath(), 'utf8');
 const named = (pattern: RegExp): readonly string[] =>
-  readdirSync(folder)
+  readdirSync(folder.path)
     .filter((name) => pattern.test(name))
     .toSorted();
 const codes = (): readonly string[] => findings.map(({ code }) => code);
 
 /** Replaces the file by a new one, as editors do. */
 const replace = (text: string | Buffer): void => {
-  writeFileSync(join(folder, '.edit'), text);
-  renameSync(join(folder, '.edit'), cibPath());
+  writeFileSync(join(folder.path, '.edit'), text);
+  renameSync(join(folder.path, '.edit'), cibPath());
 };
 
 const granted = (root: XmlElement, value: string): XmlElement => {
@@ -138,7 +136,7 @@ describe('opening', () => {
     const { cib } = readCib(second.current());
     expect(cib.resources.map(({ id }) => id)).toEqual(['web']);
     expect([cib.tickets.size, cib.nodeStates[0]?.isMember]).toEqual([0, true]);
-    expect(readFileSync(join(folder, `cib.xml.${reason}-1`))).toEqual(spoiled);
+    expect(readFileSync(join(folder.path, `cib.xml.${reason}-1`))).toEqual(spoiled);
     expect(onDisk()).toBe(formatXml(second.current()));
     expect(codes().slice(-2)).toEqual([`cib-file-${reason}`, 'cib-file-restored']);
   });
@@ -157,7 +155,7 @@ describe('opening', () => {
       error: { code, where: { file: cibPath() } },
     });
     expect(onDisk()).toBe(text);
-    expect(readdirSync(folder)).toEqual(['cib.xml']);
+    expect(readdirSync(folder.path)).toEqual(['cib.xml']);
   });
 
   test('a damaged copy is passed over for an older one', async () => {
@@ -165,7 +163,7 @@ describe('opening', () => {
     const first = await openFile();
     await first.write(reconfigured(first.current()));
     await first.close();
-    writeFileSync(join(folder, 'cib-2.raw'), '<cib');
+    writeFileSync(join(folder.path, 'cib-2.raw'), '<cib');
     rmSync(cibPath());
     const second = await openFile();
     expect(readCib(second.current()).cib.resources).toHaveLength(1);
@@ -173,9 +171,9 @@ describe('opening', () => {
   });
 
   test('a folder that cannot be made is an error', async () => {
-    writeFileSync(join(folder, 'file'), '');
+    writeFileSync(join(folder.path, 'file'), '');
     const result = await openCibFile({
-      folder: join(folder, 'file', 'below'),
+      folder: join(folder.path, 'file', 'below'),
       node,
       nowEpochMs: () => nowEpochMs,
       onFinding: () => undefined,
@@ -209,23 +207,24 @@ describe('writing', () => {
     expect(copies).toHaveLength(10);
     expect(copies).toContain('cib-13.raw');
     expect(copies).not.toContain('cib-3.raw');
-    expect(readFileSync(join(folder, 'cib-13.raw'), 'utf8')).toContain('<status/>');
+    expect(readFileSync(join(folder.path, 'cib-13.raw'), 'utf8')).toContain('<status/>');
   });
 
   test('a failure says so, and a later write succeeds', async () => {
     const file = await openFile();
-    rmSync(folder, { recursive: true });
+    rmSync(folder.path, { recursive: true });
     expect(await file.write(granted(file.current(), 'true'))).toMatchObject({
       ok: false,
       error: { code: 'cib-file-write' },
     });
-    folder = mkdtempSync(join(tmpdir(), 'cib-file-'));
+    mkdirSync(folder.path);
+    expect(await file.write(granted(file.current(), 'true'))).toMatchObject({ ok: true });
   });
 
   test('no temporary file stays behind', async () => {
     const file = await openFile();
     await file.write(granted(file.current(), 'true'));
-    expect(readdirSync(folder).toSorted()).toEqual(['cib-1.raw', 'cib.xml']);
+    expect(readdirSync(folder.path).toSorted()).toEqual(['cib-1.raw', 'cib.xml']);
   });
 });
 
@@ -276,7 +275,7 @@ describe('an edit of somebody else', () => {
     replace(text);
     await file.check();
     expect(onDisk()).toBe(ours);
-    expect(readFileSync(join(folder, 'cib.xml.refused-1'), 'utf8')).toBe(text);
+    expect(readFileSync(join(folder.path, 'cib.xml.refused-1'), 'utf8')).toBe(text);
     expect(codes()[0]).toBe('cib-file-refused');
     expect(codes()).toContain(code);
     expect(foreign).toEqual([]);
@@ -307,6 +306,6 @@ describe('an edit of somebody else', () => {
       await file.check();
     }
     expect(named(/refused/)).toHaveLength(10);
-    expect(readFileSync(join(folder, 'cib.xml.refused-12'), 'utf8')).toBe('<broken-11');
+    expect(readFileSync(join(folder.path, 'cib.xml.refused-12'), 'utf8')).toBe('<broken-11');
   });
 });

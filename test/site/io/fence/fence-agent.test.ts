@@ -1,27 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import type {
-  AgentOperation,
-  OperationOutcome,
-} from '../../../../core/cluster/transition/operation.ts';
+import { beforeEach, expect, it } from 'vitest';
+import type { AgentOperation } from '../../../../core/cluster/transition/operation.ts';
 import type { AgentFolders } from '../../../../core/host/agent-folders.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { foldersIn, installScript, operationOf, outcomeIn } from '../agents-on-disk.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('fence-agent');
 let folders: AgentFolders;
 let heard: string;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('fence-agent');
+beforeEach(() => {
   folders = foldersIn(folder.path);
   heard = join(folder.path, 'heard');
 });
-afterEach(() => folder.remove());
 
 const install = (script: string): string =>
   installScript(join(folders.fenceAgents, 'fence_test'), script);
@@ -37,7 +29,7 @@ const fence = (
     intervalMs,
     timeoutMs: 5000,
   });
-const run = (operation: AgentOperation): Promise<OperationOutcome> => outcomeIn(folders, operation);
+const run = (operation: AgentOperation) => outcomeIn(folders, operation);
 
 it.each(['on', 'off', 'reboot', 'status', 'list', 'metadata'])(
   'a fence agent is told action %s and its parameters on standard input',

@@ -1,16 +1,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';
 import type { AgentOperation } from '../../../../core/cluster/transition/operation.ts';
 import { readClusterReport } from '../../../../core/client/here/status-files.ts';
 import type { AgentFolders } from '../../../../core/host/agent-folders.ts';
 import { fenceHost } from '../../../../site/io/fence/fence-this-host.ts';
 import { type EmbeddedCluster, runEmbedded } from '../../../../site/io/run-embedded.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { foldersIn, installScript, operationOf } from '../agents-on-disk.ts';
 import {
@@ -22,19 +18,18 @@ import {
   revokeOf,
   roles,
 } from '../embedded-site.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('fence-host');
 let folders: AgentFolders;
 let said: string[];
 let heard: string;
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('fence-host');
+beforeEach(() => {
   folders = foldersIn(folder.path);
   said = [];
   heard = join(folder.path, 'heard');
 });
-afterEach(() => folder.remove());
 
 const device = (name: string, script: string): AgentOperation => {
   installScript(join(folders.fenceAgents, `fence_${name}`), script);

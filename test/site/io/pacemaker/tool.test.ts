@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isToolMissing } from '../../../../site/pacemaker/lease-enforcement.ts';
 import { runTool } from '../../../../site/io/pacemaker/tool.ts';
-import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 const shell = (script: string, timeoutMs = 10_000) =>
   runTool({ program: '/bin/sh', args: ['-c', script], timeoutMs });
@@ -59,7 +59,7 @@ describe('a tool', () => {
   });
 
   it('that takes too long is ended with all it has started', async () => {
-    const folder = await makeTemporaryDirectory('tool');
+    const folder = await folderForThisTest('tool');
     const child = join(folder.path, 'child');
     const exit = await shell(`sleep 60 & echo $! >${child}; wait`, 300);
     expect(exit).toEqual({
@@ -70,7 +70,6 @@ describe('a tool', () => {
     });
     const pid = readFileSync(child, 'utf8').trim();
     await waitUntil('its child to end', () => !isRunning(pid));
-    await folder.remove();
   });
 
   it('that leaves a program behind that keeps its output open is waited for no longer', async () => {

@@ -4,20 +4,16 @@ import { createServer, type Server } from 'node:http';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runCommand } from '../../../support/run-command.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
 const agent = resolve(import.meta.dirname, '../../../../site/agents/http-page');
 const ADDRESS = '127.0.72.1';
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('http-page');
 let blocker: Server;
 let port: number;
 
 beforeEach(async () => {
-  folder = await makeTemporaryDirectory('http-page');
   // Finds a free port, and can occupy it.
   blocker = createServer((_, response) => response.end('somebody else'));
   await listen(0);
@@ -28,7 +24,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await call('stop');
   if (blocker.listening) await close();
-  await folder.remove();
 });
 
 const listen = (at: number): Promise<void> =>

@@ -1,15 +1,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';
 import type { EmbeddedCluster } from '../../../../site/io/run-embedded.ts';
 import { takeGuardReports } from '../../../../site/guard/link.ts';
 import { type BackgroundProcess, startProcess } from '../../../support/background-process.ts';
 import { signalProcess } from '../../../support/process-tree.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import {
   type SiteFiles,
@@ -29,24 +25,22 @@ import {
   killAlone,
   newestGuardOf,
 } from '../../../site/guard/guarded-daemon.ts';
+import { folderForAllTests, folderForEachTest } from '../../../support/test-folder.ts';
 
-let programs: TemporaryDirectory;
+const programs = folderForAllTests('guard-programs');
 let guardProgram: string;
 let daemonProgram: string;
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('guard');
 let site: SiteFiles;
 let daemon: BackgroundProcess | null = null;
 let cluster: EmbeddedCluster | null = null;
 let logs: LogEvent[];
 
 beforeAll(async () => {
-  programs = await makeTemporaryDirectory('guard-programs');
   ({ guardProgram, daemonProgram } = await buildGuardPrograms(programs.path));
 });
-afterAll(() => programs.remove());
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('guard');
+beforeEach(() => {
   site = { folder: folder.path, guardProgram };
   logs = [];
   mkdirSync(join(folder.path, 'state'));
@@ -64,7 +58,6 @@ afterEach(async () => {
   cluster = null;
   const pid = guardPid();
   if (pid !== null) await waitUntil('the guard to end', () => !isGuard(pid));
-  await folder.remove();
 });
 
 const calls = (): string => join(folder.path, 'calls');

@@ -13,7 +13,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { readGuardTrouble } from '../../../../core/client/here/status-files.ts';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';
 import { takeGuardReports } from '../../../../site/guard/link.ts';
@@ -23,10 +23,6 @@ import { type BackgroundProcess, startProcess } from '../../../support/backgroun
 import { signalProcess } from '../../../support/process-tree.ts';
 import { describeWith } from '../../../support/requirements.ts';
 import { runCommand, runOrThrow } from '../../../support/run-command.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import {
   type SiteFiles,
@@ -45,20 +41,18 @@ import {
   killAlone,
   newestGuardOf,
 } from '../../../site/guard/guarded-daemon.ts';
+import { folderForAllTests, folderForEachTest } from '../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
-let built: TemporaryDirectory;
+const folder = folderForEachTest('last-resorts');
+const built = folderForAllTests('guard-programs');
 let programs: GuardPrograms;
 let daemon: BackgroundProcess | null = null;
 
 beforeAll(async () => {
-  built = await makeTemporaryDirectory('guard-programs');
   programs = await buildGuardPrograms(built.path);
 });
-afterAll(() => built.remove());
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('last-resorts');
+beforeEach(() => {
   mkdirSync(join(folder.path, 'state'));
   mkdirSync(join(folder.path, 'ocf/resource.d/test'), { recursive: true });
 });
@@ -66,7 +60,6 @@ afterEach(async () => {
   await daemon?.kill();
   daemon = null;
   await guardToEnd();
-  await folder.remove();
 });
 
 const at = (name: string): string => join(folder.path, name);

@@ -1,33 +1,24 @@
 // Tests a guard that starts slowly, as on an overloaded host.
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { usualFolders } from '../../../../core/host/agent-folders.ts';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';
 import { linkGuard } from '../../../../site/guard/link.ts';
 import { guardsServing } from '../../../../site/guard/process.ts';
 import { signalProcess } from '../../../support/process-tree.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { bundleGuard } from '../../../site/io/bundle.ts';
 import { linesOf } from '../../../site/io/embedded-site.ts';
+import { folderForAllTests, folderForEachTest } from '../../../support/test-folder.ts';
 
-let built: TemporaryDirectory;
+const built = folderForAllTests('guard-programs');
 let guardProgram: string;
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('guard-start');
 
 beforeAll(async () => {
-  built = await makeTemporaryDirectory('guard-programs');
   guardProgram = await bundleGuard(built.path);
 });
-afterAll(() => built.remove());
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('guard-start');
-});
-afterEach(() => folder.remove());
 
 const at = (name: string): string => join(folder.path, name);
 const starts = (): number => linesOf(at('starts')).length;

@@ -3,16 +3,11 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { geoProgram } from '../../../../site/geo-with-kinds.ts';
 import { askCib } from '../../../../core/client/here/cib-requests.ts';
 import { lockFolder } from '../../../../core/host/lock-file.ts';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
 import type { EmbeddedCluster } from '../../../../site/io/run-embedded.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import {
   commit,
@@ -24,15 +19,16 @@ import {
   writeCib,
 } from '../../../site/io/embedded-site.ts';
 import { serveCluster } from '../../../site/io/serve-cluster.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
+import { geoText } from '../../../core/cli/geo/run-geo.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('geo-changes');
 let cluster: EmbeddedCluster | null = null;
 let closeHttp: (() => Promise<void>) | null = null;
 let logs: LogEvent[] = [];
 const inherited = process.env['OCF_ROOT'];
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('geo-changes');
+beforeEach(() => {
   mkdirSync(join(folder.path, 'state'));
   mkdirSync(join(folder.path, 'ocf/resource.d'), { recursive: true });
   symlinkSync(
@@ -48,7 +44,6 @@ afterEach(async () => {
   [cluster, closeHttp] = [null, null];
   if (inherited === undefined) delete process.env['OCF_ROOT'];
   else process.env['OCF_ROOT'] = inherited;
-  await folder.remove();
 });
 
 const stateDir = (): string => join(folder.path, 'state');
@@ -62,13 +57,7 @@ const start = async (): Promise<EmbeddedCluster> => {
   return opened;
 };
 
-async function geo(...words: readonly string[]): Promise<{ code: number; text: string }> {
-  let text = '';
-  const say = (part: string): void => void (text += part);
-  const terminal = { out: say, err: say, isWatched: false, isOutWatched: false };
-  const code = await geoProgram([...words, '--state-dir', stateDir()], terminal);
-  return { code, text };
-}
+const geo = (...words: readonly string[]) => geoText([...words, '--state-dir', stateDir()]);
 const line = (text: string): Promise<{ code: number; text: string }> => geo(...text.split(' '));
 
 /** Starts when the file is gone. */
@@ -410,15 +399,7 @@ describe('geo and the running cluster', () => {
     const copy = join(folder.path, 'copy.xml');
     expect(await geo('cluster', 'cib', copy)).toEqual({ code: 0, text: '' });
     const onCopy = `-f ${copy} resource create web ocf:geobooth:dummy ${state('web')}`;
-    let text = '';
-    const terminal = {
-      out: (part: string) => void (text += part),
-      err: (part: string) => void (text += part),
-      isWatched: false,
-      isOutWatched: false,
-    };
-    expect(await geoProgram(onCopy.split(' '), terminal)).toBe(0);
-    expect(text).toBe('');
+    expect(await geoText(onCopy.split(' '))).toEqual({ code: 0, text: '' });
     expect(await geo('cluster', 'cib-push', copy)).toEqual({ code: 0, text: '' });
     await reach(opened, 'web started');
     await line('property set batch-limit=3');

@@ -3,28 +3,23 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { propertiesOf } from '../../../../core/cluster/cib/edit/property.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
 import { describeWith, distDirectory } from '../../../support/requirements.ts';
 import { runCommand } from '../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { writeCib } from '../../../site/io/embedded-site.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
 const geoPath = join(distDirectory, 'geo');
 const KILLS = 16;
 
 describeWith(['linux', 'geobooth-build'], 'a geo process that is killed', () => {
-  let folder: TemporaryDirectory;
-  beforeEach(async () => {
-    folder = await makeTemporaryDirectory('geo-killed');
+  const folder = folderForEachTest('geo-killed');
+  beforeEach(() => {
     mkdirSync(join(folder.path, 'state'));
     writeCib(folder.path, '', '');
   });
-  afterEach(() => folder.remove());
 
   const limitInForce = (): string | null => {
     const root = readXml(readFileSync(join(folder.path, 'state/cib.xml'), 'utf8'));

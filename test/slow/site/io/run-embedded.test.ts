@@ -7,10 +7,6 @@ import type { ClusterChange } from '../../../../site/cluster/port.ts';
 import type { EmbeddedCluster } from '../../../../site/io/run-embedded.ts';
 import { freePort } from '../../../support/free-port.ts';
 import { signalProcess } from '../../../support/process-tree.ts';
-import {
-  type TemporaryDirectory,
-  makeTemporaryDirectory,
-} from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import {
   type SiteFiles,
@@ -23,9 +19,10 @@ import {
   roles,
   writeCib,
 } from '../../../site/io/embedded-site.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
 const ADDRESS = '127.0.71.1';
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('embedded');
 let site: SiteFiles;
 let cluster: EmbeddedCluster | null = null;
 let port: number;
@@ -33,7 +30,6 @@ let calls: string;
 let logs: LogEvent[];
 
 beforeEach(async () => {
-  folder = await makeTemporaryDirectory('embedded');
   site = { folder: folder.path, guardProgram: null };
   port = await freePort(ADDRESS);
   calls = join(folder.path, 'calls');
@@ -57,7 +53,6 @@ beforeEach(async () => {
 afterEach(async () => {
   await cluster?.stop({ stopResources: true });
   cluster = null;
-  await folder.remove();
 });
 
 const start = async (): Promise<EmbeddedCluster> => (cluster = await open(site, logs));

@@ -9,19 +9,15 @@ import {
   providers,
   readMetadata,
 } from '../../../../../core/client/cluster/agent-catalog.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../../support/wait-until.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForAllTests('agents');
 const inherited = process.env['OCF_ROOT'];
 const metadata =
   '<resource-agent name="good"><actions><action name="start"/></actions></resource-agent>';
 
-beforeAll(async () => {
-  folder = await makeTemporaryDirectory('agents');
+beforeAll(() => {
   process.env['OCF_ROOT'] = folder.path;
   const agent = (name: string, script: string): void => {
     mkdirSync(join(folder.path, 'resource.d', name.split(':')[0] ?? ''), { recursive: true });
@@ -38,10 +34,9 @@ beforeAll(async () => {
   agent('two:hanging', `sleep 1000 & echo $! > ${join(folder.path, 'pid')}; wait`);
   writeFileSync(join(folder.path, 'resource.d/two/plain'), 'no program');
 });
-afterAll(async () => {
+afterAll(() => {
   if (inherited === undefined) delete process.env['OCF_ROOT'];
   else process.env['OCF_ROOT'] = inherited;
-  await folder.remove();
 });
 
 const two = (type: string) => ({ standard: 'ocf', provider: 'two', type });

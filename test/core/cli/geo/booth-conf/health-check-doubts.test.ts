@@ -1,15 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
-import { geo } from '../run-geo.ts';
+import { expect, test } from 'vitest';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { geoText } from '../run-geo.ts';
 
-let folder: TemporaryDirectory;
-beforeAll(async () => void (folder = await makeTemporaryDirectory('health-check')));
-afterAll(() => folder.remove());
+const folder = folderForAllTests('health-check');
 
 test.each([
   ['HERE/gone', /does not exist on this host\. Install it/],
@@ -22,7 +17,7 @@ test.each([
   writeFileSync(path, 'site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = 192.0.2.3\nticket = "t"\n');
   const line = `health-check = 2 5 ${command.replace('HERE', folder.path)}\n`;
   writeFileSync(join(folder.path, 'ring.local.conf'), line);
-  const { code, text } = await geo(['check', '-c', path]);
+  const { code, text } = await geoText(['check', '-c', path]);
   expect(text).toMatch(expected);
   expect(code).toBe(0);
 });

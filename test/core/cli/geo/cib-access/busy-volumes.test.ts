@@ -9,13 +9,13 @@ import {
   type TemporaryDirectory,
 } from '../../../../support/temporary-directory.ts';
 import { cibDocument } from '../../../cluster/cib/cib-text.ts';
-import { geo } from '../run-geo.ts';
+import { geoText } from '../run-geo.ts';
 
 const home = process.cwd();
 let folder: TemporaryDirectory;
 const at = (name: string): string => join(folder.path, name);
 const run = (line: string) =>
-  geo([...line.split(' '), '-c', at('ring.conf'), '--state-dir', folder.path]);
+  geoText([...line.split(' '), '-c', at('ring.conf'), '--state-dir', folder.path]);
 
 beforeEach(async () => {
   folder = await makeTemporaryDirectory('volumes');

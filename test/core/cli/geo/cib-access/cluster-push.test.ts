@@ -1,9 +1,9 @@
 /** A copy of the configuration goes back into force at a site whose tickets are renewed meanwhile. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
+import { beforeEach, expect, test } from 'vitest';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { geoText, runGeo } from '../run-geo.ts';
 
 const base = readFileSync(join(import.meta.dirname, '../pcs/base.xml'), 'utf8');
 const end = (ticket: string, date: string, ...resources: readonly string[]): string => {
@@ -13,40 +13,33 @@ const end = (ticket: string, date: string, ...resources: readonly string[]): str
 };
 const [BEFORE, NOW] = ['2026-12-18T10:00:00Z', '2026-12-18T10:05:00Z'];
 
-let folder = '';
-const inForce = (): string => readFileSync(join(folder, 'cib.xml'), 'utf8');
-const copy = (): string => join(folder, 'copy.xml');
+const folder = folderForEachTest('cluster-push');
+const inForce = (): string => readFileSync(join(folder.path, 'cib.xml'), 'utf8');
+const copy = (): string => join(folder.path, 'copy.xml');
 function putIntoForce(epoch: number, constraints: string, more = ''): void {
   const text = base
     .replace('epoch="8"', `epoch="${String(epoch)}"`)
     .replace('<constraints/>', `<constraints>${constraints}</constraints>`)
     .replace('</crm_config>', `${more}</crm_config>`);
-  writeFileSync(join(folder, 'cib.xml'), text);
+  writeFileSync(join(folder.path, 'cib.xml'), text);
 }
-async function geo(line: string, on = join(folder, 'cib.xml')): Promise<string> {
-  let text = '';
-  const say = (part: string): void => void (text += part);
-  const terminal = { out: say, err: say, isWatched: false, isOutWatched: false };
-  const code = await geoProgram(['-f', on, ...line.split(' ')], terminal);
+async function geo(line: string, on = join(folder.path, 'cib.xml')): Promise<string> {
+  const { code, text } = await geoText(['-f', on, ...line.split(' ')]);
   return code === 0 ? 'done' : text;
 }
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'cluster-push-'));
   putIntoForce(8, end('T', BEFORE, 'a', 'b'));
   expect(await geo(`cluster cib ${copy()}`)).toBe('done');
-  writeFileSync(join(folder, 'original.xml'), readFileSync(copy()));
+  writeFileSync(join(folder.path, 'original.xml'), readFileSync(copy()));
   expect(await geo('constraint location c prefers n1', copy())).toBe('done');
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 test.each(['', ' diff-against=original.xml', ' scope=configuration'])(
   'after many renewals: cib-push copy.xml%s',
   async (more) => {
     putIntoForce(30, end('T', NOW, 'a', 'b') + end('U', NOW, 'c'));
-    const words = more.replace('original.xml', join(folder, 'original.xml'));
+    const words = more.replace('original.xml', join(folder.path, 'original.xml'));
     expect(await geo(`cluster cib-push ${copy()}${words}`)).toBe('done');
     expect(inForce()).toContain('id="location-c-n1-INFINITY"');
     // Those of the copy would stop what is held.
@@ -69,7 +62,7 @@ test('what somebody else has changed meanwhile is no renewal', async () => {
     '<cluster_property_set id="s"><nvpair id="p" name="p" value="1"/></cluster_property_set>';
   putIntoForce(30, end('T', NOW, 'a', 'b'), property);
   expect(await geo(`cluster cib-push ${copy()}`)).toMatch(/older than the active configuration/);
-  const original = join(folder, 'original.xml');
+  const original = join(folder.path, 'original.xml');
   expect(await geo(`cluster cib-push ${copy()} diff-against=${original}`)).toMatch(
     /has changed since the file of diff-against was written/,
   );
@@ -85,11 +78,8 @@ test.each(['status', 'constraint', 'resource disable a'])(
   'geo %s says what a cluster would refuse in its file',
   async (line) => {
     putIntoForce(8, '<rsc_order id="o" first="a" then="b" knid="Optional"/>');
-    let told = '';
-    const err = (part: string): void => void (told += part);
-    const terminal = { out: () => undefined, err, isWatched: false, isOutWatched: false };
-    await geoProgram(['-f', join(folder, 'cib.xml'), ...line.split(' ')], terminal);
-    expect(told).toMatch(/cib\.xml:\d+.*knid/);
+    const { err } = await runGeo(['-f', join(folder.path, 'cib.xml'), ...line.split(' ')]);
+    expect(err).toMatch(/cib\.xml:\d+.*knid/);
   },
 );
 

@@ -2,21 +2,15 @@
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { testWith } from '../../../../support/requirements.ts';
+import { folderForThisTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 testWith(['ocf-agents'], 'a change that makes this site unreachable gives a warning', async () => {
-  const folder = await makeTemporaryDirectory('own-address');
+  const folder = await folderForThisTest('own-address');
   const [state, config] = [join(folder.path, 'state'), join(folder.path, 'ring.conf')];
   const geo = async (line: string): Promise<string> => {
-    let err = '';
-    const code = await geoProgram([...line.split(' '), '-c', config], {
-      isWatched: false,
-      isOutWatched: false,
-      out: () => undefined,
-      err: (part) => void (err += part),
-    });
+    const { code, err } = await runGeo([...line.split(' '), '-c', config]);
     expect(code, err).toBe(0);
     return err;
   };
@@ -29,5 +23,4 @@ testWith(['ocf-agents'], 'a change that makes this site unreachable gives a warn
   expect(await geo(`property set symmetric-cluster=true ${here}`)).not.toContain(leaves);
   expect(await geo(`property set symmetric-cluster=false ${here}`)).toContain(leaves);
   expect(await geo(`node standby --all ${here}`)).toContain(leaves);
-  await folder.remove();
 });

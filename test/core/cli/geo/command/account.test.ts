@@ -1,36 +1,24 @@
 // Commands that change the CIB say in JSON what they have done, or why nothing was.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { changesCib } from '../../../../../core/cli/terminal/command.ts';
-import { geo as geoTable, geoProgram } from '../../../../../site/geo-with-kinds.ts';
+import { geo as geoTable } from '../../../../../site/geo-with-kinds.ts';
 import { accountLines } from './account-lines.ts';
 import { testWith } from '../../../../support/requirements.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 const base = readFileSync(join(import.meta.dirname, '../pcs/base.xml'), 'utf8');
-let folder = '';
-const cib = (): string => join(folder, 'cib.xml');
+const folder = folderForEachTest('account');
+const cib = (): string => join(folder.path, 'cib.xml');
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'account-'));
   writeFileSync(cib(), base);
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 const geo = (line: string) => run(`-f ${cib()} ${line}`);
 
-async function run(line: string): Promise<{ code: number; out: string; err: string }> {
-  let [out, err] = ['', ''];
-  const code = await geoProgram(line.split(' '), {
-    out: (part) => void (out += part),
-    err: (part) => void (err += part),
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, out, err };
-}
+const run = (line: string) => runGeo(line.split(' '));
 
 interface Told {
   readonly changes: readonly {
@@ -82,8 +70,8 @@ testWith(
 );
 
 test('a pushed configuration is told by what is different in it', async () => {
-  writeFileSync(join(folder, 'new.xml'), base.replace('id="a"', 'id="d"'));
-  expect(await accountOf(`cluster cib-push ${join(folder, 'new.xml')}`)).toEqual({
+  writeFileSync(join(folder.path, 'new.xml'), base.replace('id="a"', 'id="d"'));
+  expect(await accountOf(`cluster cib-push ${join(folder.path, 'new.xml')}`)).toEqual({
     code: 0,
     changes: [
       { kind: 'resource', name: 'd', state: 'created' },
@@ -130,7 +118,7 @@ test('a simulation is a document too', async () => {
 });
 
 describe('commands of the ring that have a document of their own', () => {
-  const json = (): string => `-c ${folder}/ring.conf --output-format json`;
+  const json = (): string => `-c ${folder.path}/ring.conf --output-format json`;
 
   test.each([
     ...['ticket explain t', 'ticket move t', 'ticket cleanup t', 'ticket rehearse t web'],
@@ -146,14 +134,14 @@ describe('commands of the ring that have a document of their own', () => {
     ...['host deauth a --known-hosts %/none', 'host deauth --nosuch'],
     ...['resource config -f %/none', 'resource config --nosuch'],
   ])('so does geo %s', async (words) => {
-    const { code, out } = await run(`${words.replaceAll('%', folder)} --output-format json`);
+    const { code, out } = await run(`${words.replaceAll('%', folder.path)} --output-format json`);
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({ changes: [], findings: [{ severity: 'error' }] });
   });
 
   test('sync names who gets nothing', async () => {
-    writeFileSync(join(folder, 'ring.conf'), 'site = 192.0.2.1\nsite = 192.0.2.2\n');
-    const place = `--self 192.0.2.1 --known-hosts ${folder}/none`;
+    writeFileSync(join(folder.path, 'ring.conf'), 'site = 192.0.2.1\nsite = 192.0.2.2\n');
+    const place = `--self 192.0.2.1 --known-hosts ${folder.path}/none`;
     const { code, out } = await run(`booth sync ${place} ${json()}`);
     expect(code).toBe(0);
     expect(JSON.parse(out)).toMatchObject({

@@ -1,42 +1,27 @@
 // The commands of the cluster: their grammar, their help, what they say when they are misused.
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { readPairs } from '../../../../../core/cli/terminal/options.ts';
 import { readLine } from '../../../../../core/cli/terminal/read-line.ts';
 import { hereOf } from '../../../../../core/cli/terminal/run-program.ts';
 import { moveAmongNodes } from '../../../../../core/cli/geo/resource/node-move.ts';
-import { geo as geoTable, geoProgram } from '../../../../../site/geo-with-kinds.ts';
+import { geo as geoTable } from '../../../../../site/geo-with-kinds.ts';
 import { readRule } from '../../../../../core/cli/geo/rule/rule-words.ts';
 import { readXml } from '../../../../../core/cluster/xml/read.ts';
 import { withoutFormatting } from '../../../../../core/cluster/xml/element.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
+import { recordingTerminal } from '../../terminal/recording-terminal.ts';
 
 const base = readFileSync(join(import.meta.dirname, '../pcs/base.xml'), 'utf8');
-let folder = '';
+const folder = folderForEachTest('cluster-program');
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'cluster-program-'));
-  writeFileSync(join(folder, 'cib.xml'), base, { mode: 0o640 });
+  writeFileSync(join(folder.path, 'cib.xml'), base, { mode: 0o640 });
 });
-afterEach(() => {
-  rmSync(folder, { recursive: true });
-});
-const path = (): string => join(folder, 'cib.xml');
+const path = (): string => join(folder.path, 'cib.xml');
 
-const run = async (
-  argv: readonly string[],
-): Promise<{ code: number; out: string; err: string }> => {
-  let [out, err] = ['', ''];
-  const code = await geoProgram(argv, {
-    out: (part) => void (out += part),
-    err: (part) => void (err += part),
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, out, err };
-};
-const onFile = (line: string): Promise<{ code: number; out: string; err: string }> =>
-  run(['-f', path(), ...line.split(' ')]);
+const onFile = (line: string) => runGeo(['-f', path(), ...line.split(' ')]);
 
 describe('the table of commands', () => {
   test('names are unique, and what the example says is the command', () => {
@@ -54,10 +39,10 @@ describe('the table of commands', () => {
   test('every command explains itself, on no more than 80 columns', async () => {
     for (const { name } of geoTable.commands) {
       const words = (name.split('|')[0] ?? '').split(' ');
-      const help = await run(['help', ...words]);
+      const help = await runGeo(['help', ...words]);
       expect(help, name).toMatchObject({ code: 0, err: '' });
       expect(help.out, name).toMatch(/^Usage: geo [^]*\nOptions:\n[^]*\nExamples:\n {2}geo /);
-      expect(await run([...words, '--help'])).toEqual(help);
+      expect(await runGeo([...words, '--help'])).toEqual(help);
       const text = help.out.slice(0, help.out.indexOf('\nExamples:'));
       expect(
         text.split('\n').filter((line) => line.length > 80),
@@ -72,7 +57,7 @@ describe('the table of commands', () => {
     [['constraint', '--help'], /Usage: geo constraint/],
     [['booth', 'help'], /^Usage: geo booth <command>/],
   ])('%j lists what there is', async (argv, says) => {
-    const { code, out } = await run(argv);
+    const { code, out } = await runGeo(argv);
     expect(code).toBe(0);
     expect(out).toMatch(says);
   });
@@ -168,11 +153,9 @@ async function moveOnFile(words: string): Promise<string> {
     format: 'text',
     requestTimeoutMs: null,
   };
-  let err = '';
-  const heard = { out: () => undefined, err: (part: string) => void (err += part) };
-  const terminal = { ...heard, isWatched: false, isOutWatched: false };
+  const { terminal, printed } = recordingTerminal();
   expect(await moveAmongNodes(call, terminal, withoutFormatting(root.value))).toBe(1);
-  return err;
+  return printed.err;
 }
 
 describe('resource move', () => {
@@ -187,8 +170,14 @@ describe('resource move', () => {
     for (const line of ['T g', 'T2 Promoted s2-clone']) {
       await onFile(`constraint ticket add ${line}`);
     }
-    const args = ['resource', 'move', ...words.split(' ').filter(Boolean), '--state-dir', folder];
-    const said = await run(args);
+    const args = [
+      'resource',
+      'move',
+      ...words.split(' ').filter(Boolean),
+      '--state-dir',
+      folder.path,
+    ];
+    const said = await runGeo(args);
     expect(said).toMatchObject({ code: 1, out: '' });
     expect(said.err).toMatch(says);
   });
@@ -232,7 +221,7 @@ test('what is tied to a ticket stays so when it becomes a clone, and when it is 
 });
 
 test('what is not offered is told with the options that were typed', async () => {
-  const { code, err } = await run(['cluster', 'unstandby', '--all']);
+  const { code, err } = await runGeo(['cluster', 'unstandby', '--all']);
   expect(code).toBe(1);
   expect(err).toContain('instead: "geo node unstandby --all"');
 });
@@ -247,7 +236,7 @@ describe('--wait', () => {
     ],
     ['property set batch-limit=3 --wait=0', /"0" is not a time/],
   ])('%s is refused, and nothing changes', async (line, says) => {
-    const said = await run(line.replace('FILE', path()).split(' '));
+    const said = await runGeo(line.replace('FILE', path()).split(' '));
     expect(said).toMatchObject({ code: 1, out: '' });
     expect(said.err).toMatch(says);
     expect(readFileSync(path(), 'utf8')).toBe(base);
@@ -256,7 +245,7 @@ describe('--wait', () => {
 
 describe('words that a cib cannot hold', () => {
   test.each(['x=a\u0001b', 'x\u0000=1', 'x=\uFFFD', 'x=\uD800'])('%j is refused', async (word) => {
-    const said = await run(['-f', path(), 'property', 'set', word, '--force']);
+    const said = await runGeo(['-f', path(), 'property', 'set', word, '--force']);
     expect(said).toMatchObject({ code: 1, out: '' });
     expect(said.err).toMatch(/control characters or is not UTF-8/);
     expect(readFileSync(path(), 'utf8')).toBe(base);
@@ -268,11 +257,13 @@ describe('a file', () => {
     expect(await onFile('property set batch-limit=3')).toEqual({ code: 0, out: '', err: '' });
     expect(statSync(path()).mode & 0o777).toBe(0o640);
     expect(readFileSync(path(), 'utf8')).toMatch(/ epoch="9" /);
-    const fresh = join(folder, 'new.xml');
-    expect(await run(['-f', fresh, 'property', 'set', 'batch-limit=3'])).toMatchObject({ code: 0 });
+    const fresh = join(folder.path, 'new.xml');
+    expect(await runGeo(['-f', fresh, 'property', 'set', 'batch-limit=3'])).toMatchObject({
+      code: 0,
+    });
     expect(readFileSync(fresh, 'utf8')).toContain('batch-limit');
     expect(statSync(fresh).mode & 0o777).toBe(0o600);
-    const none = await run(['-f', join(folder, 'none.xml'), 'constraint']);
+    const none = await runGeo(['-f', join(folder.path, 'none.xml'), 'constraint']);
     expect(none).toMatchObject({ code: 1, out: '' });
     expect(none.err).toMatch(/no such file/);
   });

@@ -1,20 +1,16 @@
 /** A command that names a ticket or a resource that does not exist says so, with the likely name. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { writeXml } from '../../../../../core/cluster/xml/element.ts';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
 import { cibDocument } from '../../../cluster/cib/cib-text.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { geoText } from '../run-geo.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForAllTests('mistyped-names');
 const at = (name: string): string => join(folder.path, name);
 
-beforeAll(async () => {
-  folder = await makeTemporaryDirectory('mistyped-names');
+beforeAll(() => {
   const cib = cibDocument({
     resources: '<primitive id="website" class="ocf" provider="geobooth" type="dummy"/>',
     constraints: '<rsc_ticket id="tie" ticket="orders" rsc="website"/>',
@@ -30,19 +26,9 @@ beforeAll(async () => {
     `self = 127.0.200.1\ncluster = embedded\nstate-dir = ${folder.path}\nhandler-dry-run = orders\n`,
   );
 });
-afterAll(() => folder.remove());
 
-async function said(line: string): Promise<string> {
-  let text = '';
-  const add = (part: string): void => void (text += part);
-  await geoProgram([...line.split(' '), '-c', at('booth.conf')], {
-    out: add,
-    err: add,
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return text;
-}
+const said = async (line: string): Promise<string> =>
+  (await geoText([...line.split(' '), '-c', at('booth.conf')])).text;
 
 test.each([
   ...[

@@ -1,17 +1,12 @@
 /** What geo offers for words of other tools runs, and writes what these tools would write. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
-import { geo } from '../run-geo.ts';
+import { expect, test } from 'vitest';
 import { describeWith } from '../../../../support/requirements.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { geoText } from '../run-geo.ts';
 
-let folder: TemporaryDirectory;
-beforeAll(async () => void (folder = await makeTemporaryDirectory('offered')));
-afterAll(() => folder.remove());
+const folder = folderForAllTests('offered');
 
 const dummy = (id: string, inside = ''): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy">${inside}</primitive>`;
@@ -26,7 +21,7 @@ const wordsOf = (line: string): string[] =>
   (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
 
 async function offered(typed: string): Promise<readonly string[]> {
-  const [, instead = ''] = (await geo(wordsOf(typed))).text.split('instead: ');
+  const [, instead = ''] = (await geoText(wordsOf(typed))).text.split('instead: ');
   return [...instead.matchAll(/"geo ([^"]+)"/g)].map(([, line = '']) => line);
 }
 
@@ -35,11 +30,11 @@ async function written(typed: string): Promise<string> {
   const file = join(folder.path, 'cib.xml');
   writeFileSync(file, cib);
   for (const line of await offered(typed)) {
-    const { code, text } = await geo(['-f', file, ...wordsOf(line)]);
+    const { code, text } = await geoText(['-f', file, ...wordsOf(line)]);
     expect(code, `${line}: ${text}`).toBe(0);
   }
   expect(readFileSync(file, 'utf8')).not.toBe(cib);
-  return (await geo(['-f', file, 'config'])).text.replaceAll(/\s+/g, ' ');
+  return (await geoText(['-f', file, 'config'])).text.replaceAll(/\s+/g, ' ');
 }
 
 test.each([
@@ -117,7 +112,7 @@ test.each([
 ])('geo %s', async (typed, expected) => {
   const file = join(folder.path, 'cib.xml');
   writeFileSync(file, cib);
-  const { code, text } = await geo(['-f', file, ...wordsOf(typed)]);
+  const { code, text } = await geoText(['-f', file, ...wordsOf(typed)]);
   expect([code, text]).toEqual([1, expect.stringContaining(expected)]);
 });
 
@@ -127,14 +122,14 @@ test.each(['status', 'constraint', 'constraint ticket'])(
     const file = join(folder.path, 'cib.xml');
     const tied = '<constraints><rsc_ticket id="t" rsc="pg" ticket="T"/></constraints>';
     writeFileSync(file, cib.replace('<constraints/>', tied));
-    expect((await geo(['-f', file, ...wordsOf(typed)])).text).toContain('without the ticket');
+    expect((await geoText(['-f', file, ...wordsOf(typed)])).text).toContain('without the ticket');
   },
 );
 
 test('a new score for a node says what it replaces, and a ban of crmsh stays', async () => {
   const file = join(folder.path, 'cib.xml');
   writeFileSync(file, cib);
-  const run = async (line: string) => (await geo(['-f', file, ...wordsOf(line)])).text;
+  const run = async (line: string) => (await geoText(['-f', file, ...wordsOf(line)])).text;
   await run((await offered('configure location cli-ban-web-on-n2 web -inf: n2'))[0] ?? '');
   await run('constraint location add first web n2 score=5');
   expect(await run('constraint location web prefers n2=9')).toContain(
@@ -149,16 +144,16 @@ test('a remote node that only its resource names can be put in standby', async (
   const file = join(folder.path, 'cib.xml');
   const remote = '<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>';
   writeFileSync(file, cib.replace('<resources>', `<resources>${remote}`));
-  expect(await geo(['-f', file, 'node', 'standby', 'far'])).toMatchObject({ code: 0 });
+  expect(await geoText(['-f', file, 'node', 'standby', 'far'])).toMatchObject({ code: 0 });
   expect(readFileSync(file, 'utf8')).toContain('<node id="far" uname="far" type="remote">');
-  expect((await geo(['-f', file, 'status', '--full'])).text).toContain('far: unclean');
-  const down = await geo(['simulate', '--cib', file, '--node-down', 'far']);
+  expect((await geoText(['-f', file, 'status', '--full'])).text).toContain('far: unclean');
+  const down = await geoText(['simulate', '--cib', file, '--node-down', 'far']);
   expect([down.code, down.text]).toEqual([1, expect.stringContaining('no remote or guest nodes')]);
 });
 
 test('an attribute with a node is set on that node', async () => {
   await written('crm_attribute -N n2 -n rack -v r4');
-  const shown = await geo(['-f', join(folder.path, 'cib.xml'), 'node', 'attribute']);
+  const shown = await geoText(['-f', join(folder.path, 'cib.xml'), 'node', 'attribute']);
   expect(shown.text).toMatch(/n2:\s+rack=r4/);
 });
 
@@ -195,6 +190,6 @@ test.each([
   expect(lines).not.toEqual([]);
   for (const line of lines) {
     expect(line).toMatch(/^help /);
-    expect((await geo(wordsOf(line))).code).toBe(0);
+    expect((await geoText(wordsOf(line))).code).toBe(0);
   }
 });

@@ -3,14 +3,11 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { lockFolder } from '../../../../../core/host/lock-file.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('booth-daemon');
 const inherited = process.env['PATH'];
 const at = (name: string): string => join(folder.path, name);
 const names = (): readonly string[] =>
@@ -18,15 +15,13 @@ const names = (): readonly string[] =>
     .filter((name) => !['bin', 'calls', 'state'].includes(name))
     .sort();
 
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('booth-daemon');
+beforeEach(() => {
   mkdirSync(at('bin'));
   writeFileSync(at('ring.conf'), `authfile = ${at('ring.key')}\nsite = 192.0.2.1\n`);
   writeFileSync(at('ring.key'), 'a shared secret', { mode: 0o600 });
 });
-afterEach(async () => {
+afterEach(() => {
   process.env['PATH'] = inherited;
-  await folder.remove();
 });
 
 /** Notes its calls; `script` decides what comes of `$1` (the command) and `$3` (the unit). */
@@ -36,17 +31,7 @@ function installSystemctl(script: string): void {
   process.env['PATH'] = `${at('bin')}:${inherited ?? ''}`;
 }
 
-async function booth(words: string) {
-  let [out, err] = ['', ''];
-  const terminal = {
-    out: (part: string) => void (out += part),
-    err: (part: string) => void (err += part),
-    isWatched: false,
-    isOutWatched: false,
-  };
-  const line = ['booth', ...words.split(' '), '-c', at('ring.conf')];
-  return { code: await geoProgram(line, terminal), out, err };
-}
+const booth = (words: string) => runGeo(['booth', ...words.split(' '), '-c', at('ring.conf')]);
 
 describe('geo booth start, stop, enable, disable', () => {
   test.each([
@@ -136,14 +121,8 @@ describe('geo booth start, stop, enable, disable', () => {
 
   test('a name that no unit can have is refused before anything is asked', async () => {
     installSystemctl('exit 0');
-    let err = '';
-    const terminal = {
-      out: () => undefined,
-      err: (part: string) => void (err += part),
-      isWatched: false,
-      isOutWatched: false,
-    };
-    expect(await geoProgram(['booth', 'start', '--name', 'a b;c'], terminal)).toBe(1);
+    const { code, err } = await runGeo(['booth', 'start', '--name', 'a b;c']);
+    expect(code).toBe(1);
     expect(err).toContain('[booth-unit]');
     expect(existsSync(at('calls'))).toBe(false);
   });
@@ -294,10 +273,8 @@ describe('geo booth destroy', () => {
     const { code, err } = await booth(`destroy --state-dir ${at('state')}`);
     expect(code).toBe(0);
     expect(err).toMatch(/^Warning: .*"T".* \[lease-end-stays\]\n$/);
-    const silent = () => undefined;
-    const terminal = { out: silent, err: silent, isWatched: false, isOutWatched: false };
     const [, line = ''] = /"geo (constraint delete [^"]*)"/.exec(err) ?? [];
-    expect(await geoProgram(['-f', at('state/cib.xml'), ...line.split(' ')], terminal)).toBe(0);
+    expect((await runGeo(['-f', at('state/cib.xml'), ...line.split(' ')])).code).toBe(0);
     const left = readFileSync(at('state/cib.xml'), 'utf8');
     expect(left).not.toContain('geobooth-lease-T-1');
     expect(left).toContain('geobooth-lease-of-another-ring-1');

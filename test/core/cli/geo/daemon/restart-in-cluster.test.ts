@@ -3,10 +3,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { formatXml } from '../../../../../core/cluster/xml/element.ts';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { cibDocument } from '../../../cluster/cib/cib-text.ts';
 import { boothCluster } from '../doctor/booth-dependents.ts';
+import { folderForThisTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 const running = (id: string, type: string): string =>
   `<lrm_resource id="${id}" class="ocf" provider="pacemaker" type="${type}">
@@ -20,8 +20,7 @@ async function restart({
   failing = 'nothing',
   flags = [] as string[],
 }) {
-  const folder = await makeTemporaryDirectory('restart-in-cluster');
-  onTestFinished(() => folder.remove());
+  const folder = await folderForThisTest('restart-in-cluster');
   onTestFinished(() => void vi.unstubAllEnvs());
   const at = (name: string): string => join(folder.path, name);
   const constraints = isOrdered ? '<rsc_order id="o" first="ring" then="site"/>' : '';
@@ -41,9 +40,7 @@ async function restart({
   vi.stubEnv('PATH', `${folder.path}:${process.env['PATH'] ?? ''}`);
   writeFileSync(at('ring.conf'), 'site = 192.0.2.1\n');
   writeFileSync(at('ring.local.conf'), `cluster = pacemaker\nstate-dir = ${at('state')}\n`);
-  const silent = () => undefined;
-  const terminal = { out: silent, err: silent, isWatched: false, isOutWatched: false };
-  const code = await geoProgram(['booth', 'restart', '-c', at('ring.conf'), ...flags], terminal);
+  const { code } = await runGeo(['booth', 'restart', '-c', at('ring.conf'), ...flags]);
   const calls = existsSync(at('calls')) ? readFileSync(at('calls'), 'utf8').trim().split('\n') : [];
   return { code, calls };
 }

@@ -1,20 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { clockCorrectionCheck } from '../../../../../core/cli/geo/doctor/clock-correction.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
 
-let folder = '';
+const folder = folderForEachTest('chrony');
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'geobooth-chrony-'));
-  mkdirSync(join(folder, 'conf.d'));
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true });
+  mkdirSync(join(folder.path, 'conf.d'));
 });
 
 function check(text: string) {
-  const path = join(folder, 'chrony.conf');
+  const path = join(folder.path, 'chrony.conf');
   writeFileSync(path, text);
   return clockCorrectionCheck(['/no-such-file', path]);
 }
@@ -37,10 +33,10 @@ test.for([
   ['confdir', (at: string) => `confdir ${at}`],
   ['include', (at: string) => `include ${at}/*.conf`],
 ] as const)('a higher rate in a file that %s names is an error', ([, line]) => {
-  writeFileSync(join(folder, 'conf.d', 'fast.conf'), 'maxslewrate 100000\n');
-  writeFileSync(join(folder, 'conf.d', 'fast.conf.old'), 'maxslewrate 1\n');
-  const file = join(folder, 'conf.d', 'fast.conf');
-  expect(check(`${line(join(folder, 'conf.d'))}\n`)).toMatchObject([
+  writeFileSync(join(folder.path, 'conf.d', 'fast.conf'), 'maxslewrate 100000\n');
+  writeFileSync(join(folder.path, 'conf.d', 'fast.conf.old'), 'maxslewrate 1\n');
+  const file = join(folder.path, 'conf.d', 'fast.conf');
+  expect(check(`${line(join(folder.path, 'conf.d'))}\n`)).toMatchObject([
     { severity: 'error', next: `set maxslewrate 83333 in ${file}, and restart chrony` },
   ]);
 });

@@ -3,21 +3,17 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { certificateCheck, historyCheck } from '../../../../../core/cli/geo/doctor/host-checks.ts';
 import { eventChecks } from '../../../../../core/host/event-checks.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../../../support/test-folder.ts';
 
 test('geo doctor tells of a history that was changed, and of none where there is none', async () => {
-  const folder = await makeTemporaryDirectory('history-check');
-  try {
-    expect(await historyCheck(folder.path)).toMatchObject({ code: 'history', severity: 'good' });
-    writeFileSync(join(folder.path, 'history'), 'something else\n');
-    expect(await historyCheck(folder.path)).toMatchObject({
-      severity: 'warning',
-      message: expect.stringContaining(folder.path),
-      next: expect.stringContaining('geo history --node'),
-    });
-  } finally {
-    await folder.remove();
-  }
+  const folder = await folderForThisTest('history-check');
+  expect(await historyCheck(folder.path)).toMatchObject({ code: 'history', severity: 'good' });
+  writeFileSync(join(folder.path, 'history'), 'something else\n');
+  expect(await historyCheck(folder.path)).toMatchObject({
+    severity: 'warning',
+    message: expect.stringContaining(folder.path),
+    next: expect.stringContaining('geo history --node'),
+  });
 });
 
 test('geo doctor tells when nobody would hear of events', () => {
@@ -48,21 +44,17 @@ Ra2XrbcFAaHhvijQ0XoOzuMqgAD7p33nFtq456NCwpI=
 `;
 
 test('geo doctor tells of a certificate that has expired, which geo itself accepts', async () => {
-  const folder = await makeTemporaryDirectory('certificate-check');
-  try {
-    const path = join(folder.path, 'api-identity.pem');
-    expect(certificateCheck(path)).toEqual([]);
-    writeFileSync(path, expired);
-    expect(certificateCheck(path)).toMatchObject([
-      {
-        severity: 'warning',
-        message: expect.stringMatching(
-          /expired at 2020-01-0.* on each other member.*: geo host auth /,
-        ),
-        next: `rm ${path} && geo booth restart`,
-      },
-    ]);
-  } finally {
-    await folder.remove();
-  }
+  const folder = await folderForThisTest('certificate-check');
+  const path = join(folder.path, 'api-identity.pem');
+  expect(certificateCheck(path)).toEqual([]);
+  writeFileSync(path, expired);
+  expect(certificateCheck(path)).toMatchObject([
+    {
+      severity: 'warning',
+      message: expect.stringMatching(
+        /expired at 2020-01-0.* on each other member.*: geo host auth /,
+      ),
+      next: `rm ${path} && geo booth restart`,
+    },
+  ]);
 });

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { judgeProcesses } from '../../../../../core/cli/geo/doctor/process-checks.ts';
 import { readCib } from '../../../../../core/cluster/cib/read/read.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { cibDocument } from '../../../cluster/cib/cib-text.ts';
+import { folderForThisTest } from '../../../../support/test-folder.ts';
 
 const OPT_OUT =
   '<meta_attributes id="m"><nvpair id="n" name="kill-leftovers" value="false"/></meta_attributes>';
@@ -28,8 +28,7 @@ test.each([
 ])(
   'the check of %s',
   async (_, agent, { inner = '', populated = null, running = ['web'] }, severity) => {
-    const { path, remove } = await makeTemporaryDirectory('groups');
-    onTestFinished(remove);
+    const { path } = await folderForThisTest('groups');
     if (populated !== null) {
       mkdirSync(join(path, 'ring.web'));
       writeFileSync(join(path, 'ring.web/cgroup.events'), `populated ${populated}\nfrozen 0\n`);

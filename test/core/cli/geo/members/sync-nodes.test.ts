@@ -1,26 +1,26 @@
 // geo booth sync on a site with Pacemaker: the other nodes of the cluster get the files too, without a daemon there.
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { hostname, tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { credentialText } from '../../../../../core/api/token.ts';
 import { assert } from '../../../../../core/base/assert.ts';
 import { err, ok, problem } from '../../../../../core/base/problem.ts';
 import { serveHttp, type OwnWorld } from '../../../../../core/daemon/http/serve-http.ts';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { configFiles } from '../../../../../core/daemon/http/config-files.ts';
 import type { ApiWorld, HostWorld } from '../../../../../core/daemon/http/world.ts';
 import { freePort } from '../../../../support/free-port.ts';
 import { apiWorld } from '../../../daemon/http/api-world.ts';
 import { ringWithoutDaemon } from '../../../../../core/daemon/http/missed-removals.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 const trusted = new Map<string, object>();
 const inherited = process.env['PATH'];
-let folder = '';
-const at = (name: string): string => join(folder, name);
+const folder = folderForEachTest('sync-nodes');
+const at = (name: string): string => join(folder.path, name);
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'sync-nodes-'));
   for (const name of ['bin', 'node2', 'members']) mkdirSync(at(name));
   const names = [hostname(), 'node2', 'node3'];
   const nodes = names.map((name, index) => `<node id="${String(index)}" uname="${name}"/>`);
@@ -35,19 +35,11 @@ beforeEach(() => {
 afterEach(() => {
   process.env['PATH'] = inherited;
   trusted.clear();
-  rmSync(folder, { recursive: true });
 });
 
-async function sync(...more: readonly string[]) {
-  let [out, err] = ['', ''];
+function sync(...more: readonly string[]) {
   const place = ['-c', at('ring.conf'), '--self', '192.0.2.1', '--known-hosts', at('known')];
-  const code = await geoProgram(['booth', 'sync', ...place, ...more], {
-    out: (part) => void (out += part),
-    err: (part) => void (err += part),
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, out, err };
+  return runGeo(['booth', 'sync', ...place, ...more]);
 }
 
 /** As `geo host serve` there, or a daemon; trusted here from then on, under these names. */

@@ -1,15 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
+import { geoText } from '../run-geo.ts';
 
 async function said(line: string): Promise<string> {
-  let text = '';
-  const terminal = {
-    out: (part: string) => void (text += part),
-    err: (part: string) => void (text += part),
-    isWatched: false,
-    isOutWatched: false,
-  };
-  const code = await geoProgram(line.split(' '), terminal);
+  const { code, text } = await geoText(line.split(' '));
   return `${String(code)} ${text}`;
 }
 

@@ -2,14 +2,11 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { findBooth } from '../../../../../core/cluster/cib/edit/booth-resources.ts';
 import { element } from '../../../../../core/cluster/xml/element.ts';
 import { describeWith } from '../../../../support/requirements.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 const root = resolve(import.meta.dirname, '../../../../..');
 const base = readFileSync(join(import.meta.dirname, '../pcs/base.xml'), 'utf8');
@@ -63,13 +60,12 @@ test.each([
 });
 
 describeWith(['linux', 'ocf-agents'], 'the group of booth', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForEachTest('booth-resources');
   const inherited = process.env['OCF_ROOT'];
   const at = (name: string): string => join(folder.path, name);
   const cib = (): string => readFileSync(at('cib.xml'), 'utf8');
 
-  beforeEach(async () => {
-    folder = await makeTemporaryDirectory('booth-resources');
+  beforeEach(() => {
     mkdirSync(at('ocf/resource.d'), { recursive: true });
     symlinkSync('/usr/lib/ocf/lib', at('ocf/lib'));
     symlinkSync('/usr/lib/ocf/resource.d/heartbeat', at('ocf/resource.d/heartbeat'));
@@ -78,23 +74,13 @@ describeWith(['linux', 'ocf-agents'], 'the group of booth', () => {
     writeFileSync(at('cib.xml'), base);
     writeFileSync(at('ring.conf'), 'not even a configuration\n');
   });
-  afterEach(async () => {
+  afterEach(() => {
     if (inherited === undefined) delete process.env['OCF_ROOT'];
     else process.env['OCF_ROOT'] = inherited;
-    await folder.remove();
   });
 
-  async function booth(words: string, place = ['-f', at('cib.xml')]) {
-    let [out, err] = ['', ''];
-    const terminal = {
-      out: (part: string) => void (out += part),
-      err: (part: string) => void (err += part),
-      isWatched: false,
-      isOutWatched: false,
-    };
-    const line = ['booth', ...words.split(' '), '-c', at('ring.conf'), ...place];
-    return { code: await geoProgram(line, terminal), out, err };
-  }
+  const booth = (words: string, place = ['-f', at('cib.xml')]) =>
+    runGeo(['booth', ...words.split(' '), '-c', at('ring.conf'), ...place]);
 
   test('is what pcs makes, and goes again', async () => {
     expect(await booth('create ip 10.0.0.100')).toEqual({ code: 0, out: '', err: '' });
@@ -176,13 +162,7 @@ describeWith(['linux', 'ocf-agents'], 'the group of booth', () => {
     await booth('create ip 10.0.0.100');
     const config = `config=${at('ring.conf')}`;
     const create = `-f ${at('cib.xml')} resource create second ocf:pacemaker:booth-site ${config} --force`;
-    const silent = {
-      out: () => undefined,
-      err: () => undefined,
-      isWatched: false,
-      isOutWatched: false,
-    };
-    expect(await geoProgram([...create.split(' '), '--group', 'g'], silent)).toBe(0);
+    expect((await runGeo([...create.split(' '), '--group', 'g'])).code).toBe(0);
     const refused = await booth('remove');
     expect(refused.code).toBe(1);
     expect(refused.err).toMatch(/"second", "booth-ring-service", use --force to override/);

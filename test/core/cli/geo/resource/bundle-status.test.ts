@@ -1,11 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
-import { geo } from '../run-geo.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { geoText } from '../run-geo.ts';
 
 const cib = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1"><configuration><crm_config/>
 <nodes><node id="1" uname="n1"/></nodes><resources>
@@ -18,15 +15,13 @@ const cib = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_
 <lrm_rsc_op id="o" operation="start" call-id="1" rc-code="0" op-status="0" interval="0"/></lrm_resource>
 </lrm_resources></lrm></node_state></status></cib>`;
 
-let folder: TemporaryDirectory;
-beforeAll(async () => {
-  folder = await makeTemporaryDirectory('bundle');
+const folder = folderForAllTests('bundle');
+beforeAll(() => {
   writeFileSync(join(folder.path, 'cib.xml'), cib);
 });
-afterAll(() => folder.remove());
 
 const shown = async (line: string): Promise<string> =>
-  (await geo([...line.split(' '), '-f', join(folder.path, 'cib.xml')])).text;
+  (await geoText([...line.split(' '), '-f', join(folder.path, 'cib.xml')])).text;
 
 test('the status has a line for each replica', async () => {
   expect(await shown('status')).toBe(`Resources:

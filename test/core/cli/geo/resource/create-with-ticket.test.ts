@@ -1,25 +1,18 @@
 // geo resource create --ticket creates the resource and its constraint in one change.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
+import { expect, test } from 'vitest';
+import { folderForThisTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 const base = readFileSync(join(import.meta.dirname, '../pcs/base.xml'), 'utf8');
-const terminal = {
-  out: () => undefined,
-  err: () => undefined,
-  isWatched: false,
-  isOutWatched: false,
-};
 
 async function create(words: string): Promise<{ code: number; cib: string }> {
-  const folder = await makeTemporaryDirectory('create-with-ticket');
-  onTestFinished(folder.remove);
+  const folder = await folderForThisTest('create-with-ticket');
   const path = join(folder.path, 'cib.xml');
   writeFileSync(path, base);
   const line = `resource create web ocf:test:absent --force ${words} -f ${path}`;
-  return { code: await geoProgram(line.split(' '), terminal), cib: readFileSync(path, 'utf8') };
+  return { code: (await runGeo(line.split(' '))).code, cib: readFileSync(path, 'utf8') };
 }
 
 test.each([

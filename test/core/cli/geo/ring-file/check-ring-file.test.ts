@@ -1,10 +1,10 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 // Loaded here, so that the first test does not spend its time on that.
 import '../../../../../core/cli/geo/ring-file/check-ring-file.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
-import { geo } from '../run-geo.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { geoText } from '../run-geo.ts';
 
 // The shipped agents are in a folder beside the program.
 const [, program = ''] = process.argv;
@@ -13,9 +13,7 @@ afterAll(() => {
   process.argv[1] = program;
 });
 
-let folder;
-beforeAll(async () => void (folder = await makeTemporaryDirectory('check-file')));
-afterAll(() => folder.remove());
+const folder = folderForAllTests('check-file');
 
 const MEMBERS = 'sites: { a: a.invalid, b: 192.0.2.2 }\narbitrators: { c: 192.0.2.3 }\n';
 
@@ -25,14 +23,14 @@ async function checked(resource, members = MEMBERS) {
     path,
     `${members}tickets:\n  web:\n    failover: 30s\n    resources:\n      - { name: app, ${resource} }\n`,
   );
-  const { code, text } = await geo(['check', path, '--json']);
+  const { code, text } = await geoText(['check', path, '--json']);
   return { code, ...JSON.parse(text) };
 }
 
 test.each(readdirSync('docs/examples').filter((name) => name.endsWith('.yaml')))(
   'the example %s is valid',
   async (name) => {
-    const { code, text } = await geo(['check', `docs/examples/${name}`]);
+    const { code, text } = await geoText(['check', `docs/examples/${name}`]);
     expect(text).toContain('valid (0 errors, 0 warnings)');
     expect(code).toBe(0);
   },

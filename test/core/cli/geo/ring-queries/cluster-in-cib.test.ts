@@ -1,21 +1,20 @@
 /** What is said of resources when the daemon is dead: its CIB is older than what it may have started since. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readClusterState } from '../../../../../core/cli/geo/ring-queries/cluster-state.ts';
 import { guardReportPath, guardSocketPath } from '../../../../../core/host/guard-paths.ts';
 import { encodeEntries, encodeHeader } from '../../../../../core/daemon/journal/journal-format.ts';
-import { geo } from '../run-geo.ts';
 import { writeXml } from '../../../../../core/cluster/xml/element.ts';
 import { cibDocument } from '../../../cluster/cib/cib-text.ts';
 import { historyText, resourceText } from '../../../cluster/scheduler/site.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { geoText } from '../run-geo.ts';
 
-let folder = '';
+const folder = folderForEachTest('cluster-in-cib');
 let guard: Server | null = null;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'cluster-in-cib-'));
   const meta = { off: 'target-role=Stopped' };
   const document = cibDocument({
     nodes: '<node id="1" uname="alpha"/>',
@@ -26,22 +25,21 @@ beforeEach(() => {
     status: `<node_state id="1" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
       <lrm id="1"><lrm_resources>${historyText(['web', 'probe=7'])}${historyText(['off', 'probe=7'])}</lrm_resources></lrm></node_state>`,
   });
-  writeFileSync(join(folder, 'cib.xml'), writeXml(document));
+  writeFileSync(join(folder.path, 'cib.xml'), writeXml(document));
 });
 afterEach(async () => {
   if (guard !== null) await new Promise((resolve) => guard?.close(resolve));
   guard = null;
-  rmSync(folder, { recursive: true });
 });
 
 async function greet(stopsAt: Readonly<Record<string, number>>): Promise<void> {
   const server = createServer((socket) => socket.end(`${JSON.stringify({ stopsAt })}\n`));
   guard = server;
-  await new Promise<void>((resolve) => server.listen(guardSocketPath(folder), resolve));
+  await new Promise<void>((resolve) => server.listen(guardSocketPath(folder.path), resolve));
 }
 
 async function states(): Promise<readonly string[]> {
-  const found = await readClusterState(folder);
+  const found = await readClusterState(folder.path);
   const resources = found.ok ? (found.value?.resources ?? []) : [];
   return resources.map(({ id, state }) => `${id} ${state}`);
 }
@@ -58,9 +56,12 @@ test('where the ticket was not held, it is stopped', async () => {
 
 test('a guard that could neither stop it nor fence the host is believed', async () => {
   const act = { ticket: 'T', atEpochMs: Date.now() + 1000, stopped: [], failed: ['web'] };
-  writeFileSync(guardReportPath(folder), JSON.stringify([{ ...act, fenceFailure: 'pdu failed' }]));
+  writeFileSync(
+    guardReportPath(folder.path),
+    JSON.stringify([{ ...act, fenceFailure: 'pdu failed' }]),
+  );
   expect(await states()).toEqual(['web failed', 'off stopped']);
-  const found = await readClusterState(folder);
+  const found = await readClusterState(folder.path);
   expect(found).toMatchObject({ value: { guard: { acts: [{ fenceFailure: 'pdu failed' }] } } });
 });
 
@@ -70,11 +71,11 @@ test.each([
 ])('without a guard, the journal shows that the ticket %s', async (_, leases, state) => {
   const entries = leases.map((lease) => ({ kind: 'ticket', ticket: 'T', lease }));
   const frames = [encodeHeader({ isComplete: true }), encodeEntries(1, entries)];
-  writeFileSync(join(folder, 'journal'), Buffer.concat(frames));
+  writeFileSync(join(folder.path, 'journal'), Buffer.concat(frames));
   expect(await states()).toEqual([state, 'off stopped']);
 });
 
 test('geo resource status warns that no daemon has confirmed the states', async () => {
-  const { text } = await geo(['resource', 'status', '--state-dir', folder]);
+  const { text } = await geoText(['resource', 'status', '--state-dir', folder.path]);
   expect(text).toContain('[cluster-not-running]');
 });

@@ -1,12 +1,9 @@
 // geo simulate: a ticket comes or goes, a node leaves, and what a person is told of it.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 interface Answer {
   readonly actions: readonly {
@@ -36,28 +33,15 @@ const cib = `<cib have-quorum="1"><configuration>
   <tickets><ticket_state id="ticket-a" granted="true"/></tickets></status></cib>`;
 
 describe('geo simulate', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('simulate');
   const file = (): string => join(folder.path, 'cib.xml');
 
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('simulate');
+  beforeAll(() => {
     writeFileSync(file(), cib);
-  });
-  afterAll(async () => {
-    await folder.remove();
   });
 
   const geo = (...argv: readonly string[]) => run('simulate', ...argv);
-  const run = async (...argv: readonly string[]) => {
-    let [out, err] = ['', ''];
-    const code = await geoProgram(argv, {
-      out: (part) => void (out += part),
-      err: (part) => void (err += part),
-      isWatched: false,
-      isOutWatched: false,
-    });
-    return { code, out, err };
-  };
+  const run = (...argv: readonly string[]) => runGeo(argv);
   const actions = async (...argv: readonly string[]): Promise<Answer['actions']> => {
     const { code, out } = await geo('--cib', file(), '--output-format', 'json', ...argv);
     expect(code).toBe(0);

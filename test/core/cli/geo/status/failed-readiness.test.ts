@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { localSocketIn } from '../../../../../core/client/here/member-and-key.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { knowledgeOf } from '../../../ring/view/knowledge.ts';
-import { geo } from '../run-geo.ts';
+import { geoText } from '../run-geo.ts';
 
 test.each([
   [500, { code: 'api-failed', message: 'an internal error' }, 'an internal error'],
@@ -30,7 +30,7 @@ test.each([
     join(folder.path, 'ring.local.conf'),
     `cluster = none\nstate-dir = ${folder.path}\n`,
   );
-  const { text } = await geo(['status', '-c', config]);
+  const { text } = await geoText(['status', '-c', config]);
   expect(text).toContain('unknown whether its resources run');
   expect(text).toContain(words);
 });

@@ -3,14 +3,11 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { expiryDelay } from '../../../../../core/cluster/scheduler/ticket-loss/expiry-delay.ts';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { lateFor } from '../../../../../core/cli/geo/status/late-stops.ts';
 import { formatXml } from '../../../../../core/cluster/xml/element.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
 import { cibDocument, read } from '../../../cluster/cib/cib-text.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 const dummy = (id: string, startTimeout: string): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"><operations>
@@ -82,18 +79,9 @@ it('acquire-after has to cover the delay', () => {
 });
 
 describe('at a site with Pacemaker', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForEachTest('late-stops');
   const at = (name: string): string => join(folder.path, name);
-  const geo = async (...argv: readonly string[]) => {
-    let [out, err] = ['', ''];
-    const code = await geoProgram([...argv, '-c', at('ring.conf')], {
-      out: (part) => void (out += part),
-      err: (part) => void (err += part),
-      isWatched: false,
-      isOutWatched: false,
-    });
-    return { code, out, err };
-  };
+  const geo = (...argv: readonly string[]) => runGeo([...argv, '-c', at('ring.conf')]);
   /** Programs in place of Pacemaker's: `cibadmin` prints this CIB. */
   const runCluster = (options: string, status = ''): void => {
     const constraints = '<rsc_ticket id="c" ticket="T" rsc="db" loss-policy="stop"/>';
@@ -101,8 +89,7 @@ describe('at a site with Pacemaker', () => {
     writeFileSync(at('cib.xml'), formatXml(cib));
   };
 
-  beforeEach(async () => {
-    folder = await makeTemporaryDirectory('late-stops');
+  beforeEach(() => {
     writeFileSync(at('cibadmin'), `#!/bin/sh\ncat ${at('cib.xml')}\n`);
     chmodSync(at('cibadmin'), 0o755);
     vi.stubEnv('PATH', `${folder.path}:${process.env['PATH'] ?? ''}`);
@@ -110,9 +97,8 @@ describe('at a site with Pacemaker', () => {
     writeFileSync(at('ring.conf'), `${members}ticket = "T"\n`);
     writeFileSync(at('ring.local.conf'), `cluster = pacemaker\nstate-dir = ${at('state')}\n`);
   });
-  afterEach(async () => {
+  afterEach(() => {
     vi.unstubAllEnvs();
-    await folder.remove();
   });
 
   it('a start that could delay the end of a lease is left to geo check and a note of doctor', async () => {

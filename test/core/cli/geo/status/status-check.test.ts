@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { TicketVerdict } from '../../../../../core/cli/geo/ring-queries/shown-status.ts';
 import { printCheck } from '../../../../../core/cli/geo/status/status-check.ts';
+import { recordingTerminal } from '../../terminal/recording-terminal.ts';
 
 /** Each ticket is `LEVEL WEIGHT`. */
 function check(...tickets: readonly string[]) {
@@ -15,11 +16,9 @@ function check(...tickets: readonly string[]) {
       weight,
     };
   }) as TicketVerdict[];
-  let text = '';
-  const add = (part: string) => void (text += part);
-  const terminal = { out: add, err: add, isWatched: false, isOutWatched: false };
+  const { terminal, printed } = recordingTerminal();
   const code = printCheck({ verdicts, readiness: null }, { problems: [], isJson: false }, terminal);
-  return { code, text };
+  return { code, text: printed.text };
 }
 
 test.each([

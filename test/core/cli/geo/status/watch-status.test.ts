@@ -3,19 +3,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { frameOf } from '../../../../../core/cli/geo/status/watch-status.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../../support/wait-until.ts';
-
-const written = (isOutWatched: boolean) => {
-  const texts = { out: '', err: '' };
-  const terminal = {
-    out: (text: string) => void (texts.out += text),
-    err: (text: string) => void (texts.err += text),
-    isWatched: false,
-    isOutWatched,
-  };
-  return { texts, terminal };
-};
+import { folderForThisTest } from '../../../../support/test-folder.ts';
+import { recordingTerminal } from '../../terminal/recording-terminal.ts';
 
 test('a page is drawn over the last one, and cut below where the terminal ends', () => {
   expect(frameOf('db  up\n\nmore\n', undefined)).toBe(
@@ -29,20 +19,19 @@ test.each([
   [['--watch', '--output-format', 'json'], true, 'draws text on a terminal'],
   [['--watch=soon'], true, 'must be a number from 1 to 3600, got "soon"'],
 ])('%s is refused with the reason', async (words, isOutWatched, reason) => {
-  const { texts, terminal } = written(isOutWatched);
+  const { printed, terminal } = recordingTerminal({ isOutWatched });
   expect(await geoProgram(['status', ...words], terminal)).toBe(1);
-  expect(texts.err).toContain(reason);
-  expect(texts.out).not.toContain('\u001b');
+  expect(printed.err).toContain(reason);
+  expect(printed.out).not.toContain('\u001b');
 });
 
 test('it goes on until Ctrl-C, and then ends well', async () => {
-  const folder = await makeTemporaryDirectory('watch');
+  const folder = await folderForThisTest('watch');
   const cib = join(folder.path, 'cib.xml');
   writeFileSync(cib, '<cib><configuration/><status/></cib>');
-  const { texts, terminal } = written(true);
+  const { printed, terminal } = recordingTerminal({ isOutWatched: true });
   const ended = geoProgram(['status', '-f', cib, '--watch=1'], terminal);
-  await waitUntil('a second page', () => texts.out.split('Resources:').length > 2);
+  await waitUntil('a second page', () => printed.out.split('Resources:').length > 2);
   process.emit('SIGINT', 'SIGINT');
   expect(await ended).toBe(0);
-  await folder.remove();
 });

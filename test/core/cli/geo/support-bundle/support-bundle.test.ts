@@ -3,20 +3,19 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { TEXT_BYTES_MAX } from '../../../../../core/cli/geo/support-bundle/collect-logs.ts';
 import { bundleOf } from '../../../../../core/cli/geo/support-bundle/support-bundle.ts';
 import { resolveHere } from '../../../../../core/client/here/here.ts';
 import { readXml } from '../../../../../core/cluster/xml/read.ts';
 import { stateFiles } from '../../../../../core/host/state-files.ts';
 import { postgresOperations } from '../../../../../site/data/postgres/commands/data-operations.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../../../support/test-folder.ts';
 
 const KEEPER_LOG = 'postgres-1-data/keeper.log';
 
 async function makeHost() {
-  const { path: root, remove } = await makeTemporaryDirectory('report');
-  onTestFinished(remove);
+  const { path: root } = await folderForThisTest('report');
   const path = (name: string): string => join(root, name);
   const write = (name: string, content: string | Uint8Array): void => {
     mkdirSync(dirname(path(name)), { recursive: true });

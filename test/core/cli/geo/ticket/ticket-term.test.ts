@@ -1,43 +1,20 @@
 /** The fencing token of a site, and the example of the manual that refuses the writes of an earlier holder with it. */
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { assert } from '../../../../../core/base/assert.ts';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { runCommand } from '../../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
 const root = resolve(import.meta.dirname, '../../../../..');
-let folder: TemporaryDirectory;
+const folder = folderForEachTest('term');
 const at = (name: string): string => join(folder.path, name);
-beforeEach(async () => {
-  folder = await makeTemporaryDirectory('term');
-});
-afterEach(() => folder.remove());
 
 describe('geo booth ticket term', () => {
-  const term = async (ticket: string, ...more: readonly string[]) => {
-    const [out, err] = [[] as string[], [] as string[]];
-    const words = [
-      'booth',
-      'ticket',
-      'term',
-      ticket,
-      '-c',
-      at('ring.conf'),
-      '--state-dir',
-      folder.path,
-    ];
-    const code = await geoProgram([...words, ...more], {
-      out: (text) => void out.push(text),
-      err: (text) => void err.push(text),
-      isWatched: false,
-      isOutWatched: false,
-    });
-    return { code, out: out.join(''), err: err.join('') };
+  const term = (ticket: string, ...more: readonly string[]) => {
+    const place = ['-c', at('ring.conf'), '--state-dir', folder.path];
+    return runGeo(['booth', 'ticket', 'term', ticket, ...place, ...more]);
   };
 
   beforeEach(() => {

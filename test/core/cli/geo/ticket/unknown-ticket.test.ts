@@ -1,25 +1,13 @@
 /** What is tied to a ticket that this host's booth.conf lacks never runs: each way to tie it says so. */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { runGeo } from '../run-geo.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForAllTests('unknown-ticket');
 const at = (name: string): string => join(folder.path, name);
-async function geo(line: string) {
-  let [out, err] = ['', ''];
-  const code = await geoProgram(line.split(' '), {
-    out: (part) => void (out += part),
-    err: (part) => void (err += part),
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, err, out };
-}
+const geo = (line: string) => runGeo(line.split(' '));
 /** On the cluster of this host, which has no daemon: nothing is written. */
 const here = (line: string) =>
   geo(`${line} --dry-run -c ${at('booth.conf')} --state-dir ${folder.path}`);
@@ -31,13 +19,11 @@ const warnings = (...tickets: readonly string[]): string =>
     )
     .join('');
 
-beforeAll(async () => {
-  folder = await makeTemporaryDirectory('unknown-ticket');
+beforeAll(() => {
   copyFileSync(join(import.meta.dirname, '../pcs/base.xml'), at('cib.xml'));
   const members = 'site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = 192.0.2.3\n';
   writeFileSync(at('booth.conf'), `${members}ticket = "apacheticket"\nticket = "dbticket"\n`);
 });
-afterAll(() => folder.remove());
 
 test.each([
   ['constraint ticket add apachetiket a', ['apachetiket']],

@@ -1,13 +1,10 @@
 // Tests the built boothd, which determines the role of this host and runs the matching daemon in the same process.
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../../../../support/requirements.ts';
 import { runCommand } from '../../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
 
 /** Stands beside boothd where the real daemon's program would be, and tells how it was started. */
 const daemonProgram = (role: string): string => `
@@ -24,7 +21,7 @@ const copyPrograms = (to: string, names: readonly string[]): void => {
 };
 
 describeWith(['linux', 'geobooth-build'], 'boothd', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('boothd');
   const write = (name: string, content: string): string => {
     const path = join(folder.path, name);
     writeFileSync(path, content);
@@ -33,8 +30,7 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
   const boothd = (...args: readonly string[]) =>
     runCommand(join(folder.path, 'bin/boothd'), args, { cwd: folder.path });
 
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('boothd');
+  beforeAll(() => {
     mkdirSync(join(folder.path, 'bin'));
     copyPrograms(join(folder.path, 'bin'), ['boothd', 'booth', 'geostore']);
     for (const role of ['site', 'arbitrator']) {
@@ -45,9 +41,6 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
     write('far.conf', members.replaceAll('127.0.0', '203.0.113'));
     write('told.conf', members.replaceAll('127.0.0', '203.0.113'));
     write('told.local.conf', 'self = 203.0.113.3\n');
-  });
-  afterAll(async () => {
-    await folder.remove();
   });
 
   test.each([

@@ -6,10 +6,6 @@ import { loadKey, type AuthKey } from '../../../../../core/ring/wire/authenticat
 import { describeWith, distDirectory } from '../../../../support/requirements.ts';
 import { runCommand, type CommandOutcome } from '../../../../support/run-command.ts';
 import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
-import {
   result,
   shortResult,
   startCannedServer,
@@ -17,6 +13,7 @@ import {
   type CannedServer,
   type Step,
 } from '../../../../core/client/canned-server.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
 
 const site = '127.0.0.41';
 const otherSite = '127.0.0.42';
@@ -32,7 +29,7 @@ const key = keyOf(keyBytes);
 const strangeKey = keyOf(Buffer.from('another key of a stranger'));
 
 describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('cli');
   let server: CannedServer;
   let lockedServer: CannedServer;
 
@@ -61,7 +58,6 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
   };
 
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('cli');
     server = await startCannedServer(site);
     lockedServer = await startCannedServer(site, 0, key);
     const keyFile = write('key', keyBytes, 0o600);
@@ -73,7 +69,6 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
   afterAll(async () => {
     await server.close();
     await lockedServer.close();
-    await folder.remove();
   });
   beforeEach(() => {
     server.requests.length = 0;

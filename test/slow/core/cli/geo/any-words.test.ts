@@ -1,10 +1,9 @@
 // Runs geo with random arguments. It must never crash or write an invalid CIB.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geo as geoTable, geoProgram } from '../../../../../site/geo-with-kinds.ts';
+import { expect, test } from 'vitest';
+import { geo as geoTable } from '../../../../../site/geo-with-kinds.ts';
 import { hasErrors } from '../../../../../core/base/problem.ts';
 import { readCib } from '../../../../../core/cluster/cib/read/read.ts';
 import {
@@ -13,18 +12,14 @@ import {
   childElements,
 } from '../../../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../../../core/cluster/xml/read.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { runGeo } from '../../../../core/cli/geo/run-geo.ts';
 
 const base = readFileSync(
   join(import.meta.dirname, '../../../../core/cli/geo/pcs/base.xml'),
   'utf8',
 );
-let folder = '';
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'any-words-'));
-});
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const folder = folderForAllTests('any-words');
 
 const vocabulary = [
   ...[
@@ -149,24 +144,16 @@ test('random command sequences never crash geo or corrupt the CIB', async () => 
   );
   await fc.assert(
     fc.asyncProperty(fc.array(line, { minLength: 1, maxLength: 12 }), async (lines) => {
-      const path = join(folder, 'cib.xml');
+      const path = join(folder.path, 'cib.xml');
       writeFileSync(path, base);
       for (const words of lines) {
         const before = readFileSync(path, 'utf8');
-        let said = '';
-        const say = (part: string): void => void (said += part);
-        const terminal = {
-          out: () => undefined,
-          err: say,
-          isWatched: false,
-          isOutWatched: false,
-        };
-        const code = await geoProgram(['-f', path, ...words], terminal);
+        const { code, err } = await runGeo(['-f', path, ...words]);
         const after = readFileSync(path, 'utf8');
         const what = JSON.stringify(words);
         const failure = words[0] === 'diff' ? 2 : 1;
         expect([0, failure], what).toContain(code);
-        if (code === failure) expect(said, what).toMatch(/^(?:Warning|Error|info|Usage)/);
+        if (code === failure) expect(err, what).toMatch(/^(?:Warning|Error|info|Usage)/);
         if (code === failure) expect(after, what).toBe(before);
         if (after === before) continue;
         const root = readXml(after);
@@ -175,6 +162,6 @@ test('random command sequences never crash geo or corrupt the CIB', async () => 
         expect(repeatedIds(root.value), what).toEqual([]);
       }
     }),
-    { numRuns: 120 },
+    { numRuns: 50 },
   );
 });

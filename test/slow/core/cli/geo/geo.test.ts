@@ -4,31 +4,19 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { REQUEST_MS } from '../../../../../core/client/dial.ts';
-import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { describeWith, distDirectory } from '../../../../support/requirements.ts';
 import { runCommand } from '../../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
 import {
   result,
   startCannedServer,
   text,
   type CannedServer,
 } from '../../../../core/client/canned-server.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
+import { runGeo } from '../../../../core/cli/geo/run-geo.ts';
 
 describe('geo', () => {
-  const geo = async (...argv: readonly string[]) => {
-    let [out, err] = ['', ''];
-    const code = await geoProgram(argv, {
-      out: (part) => void (out += part),
-      err: (part) => void (err += part),
-      isWatched: false,
-      isOutWatched: false,
-    });
-    return { code, out, err };
-  };
+  const geo = (...argv: readonly string[]) => runGeo(argv);
 
   test.each([
     [['--help']],
@@ -118,13 +106,12 @@ const cib = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_
 `;
 
 describeWith(['linux', 'geobooth-build'], 'the built geo program', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('geo');
   let server: CannedServer;
   const geo = (...args: readonly string[]) =>
     runCommand(join(distDirectory, 'geo'), args, { cwd: folder.path, timeoutMs: 20_000 });
 
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('geo');
     server = await startCannedServer(site);
     const ring = [
       `# the ring`,
@@ -146,7 +133,6 @@ describeWith(['linux', 'geobooth-build'], 'the built geo program', () => {
   });
   afterAll(async () => {
     await server.close();
-    await folder.remove();
   });
   beforeEach(() => {
     server.requests.length = 0;

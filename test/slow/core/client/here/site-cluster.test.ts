@@ -3,13 +3,10 @@
 import { chmodSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../../../../support/requirements.ts';
 import { runCommand } from '../../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
 
 const resolveDir = resolve(import.meta.dirname, '../../../../../core/cli');
 const asNode = `mount -t tmpfs tmpfs /var/lib && mkdir -p /var/lib/pacemaker/cib &&
@@ -32,7 +29,7 @@ console.log(cluster.ok ? cluster.value.kind : cluster.error.code, local.cluster,
 })();`;
 
 describeWith(['linux', 'root', 'namespaces'], 'on a node of a Pacemaker cluster', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('site-cluster');
   const at = (name: string): string => join(folder.path, name);
   const clusters = async (self: string, before: readonly string[] = []): Promise<string> => {
     const node = ['env', ...before, process.execPath, at('look.cjs'), at('ring.conf'), self];
@@ -42,14 +39,12 @@ describeWith(['linux', 'root', 'namespaces'], 'on a node of a Pacemaker cluster'
   };
 
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('site-cluster');
     const stdin = { contents: look, resolveDir };
     const output = { format: 'cjs', platform: 'node', outfile: at('look.cjs') } as const;
     await build({ stdin, bundle: true, logLevel: 'warning', ...output });
     writeFileSync(at('ring.conf'), 'site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = 192.0.2.3\n');
     writeFileSync(at('ring.local.conf'), `state-dir = ${at('state')}\n`);
   });
-  afterAll(() => folder.remove());
 
   test('a site uses Pacemaker unless it last used the embedded cluster, and an arbitrator daemon does not use Pacemaker', async () => {
     expect(await clusters('192.0.2.1')).toBe('pacemaker pacemaker');

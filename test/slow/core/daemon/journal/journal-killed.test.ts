@@ -2,24 +2,20 @@
 // file systems that run out of space or inodes (R3, R7).
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../../core/base/random.ts';
 import { nodeFiles } from '../../../../../core/host/node-files.ts';
 import { startProcess } from '../../../../support/background-process.ts';
 import { bundleProgram } from '../../../../support/bundle-program.ts';
 import { describeWith } from '../../../../support/requirements.ts';
 import { runCommand, runOrThrow } from '../../../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../../support/wait-until.ts';
 import { openSession } from '../../../../core/daemon/journal/journal-session.ts';
+import { folderForAllTests } from '../../../../support/test-folder.ts';
 
-let folder: TemporaryDirectory;
+const folder = folderForAllTests('journal-killed');
 let program: string;
 beforeAll(async () => {
-  folder = await makeTemporaryDirectory('journal-killed');
   program = join(folder.path, 'dying-member.cjs');
   await bundleProgram(
     `import '../../../../core/daemon/journal/dying-member.ts';`,
@@ -27,7 +23,6 @@ beforeAll(async () => {
     program,
   );
 });
-afterAll(() => folder.remove());
 
 interface Life {
   readonly isDone: boolean;

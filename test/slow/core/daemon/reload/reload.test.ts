@@ -5,16 +5,14 @@
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   rmdirSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { assert } from '../../../../../core/base/assert.ts';
 import { instantOf } from '../../../../../core/base/instant.ts';
 import type { LogEvent } from '../../../../../core/base/log-event.ts';
@@ -37,14 +35,9 @@ import { refuseCopies } from '../../../../support/no-copies.ts';
 import { waitUntil } from '../../../../support/wait-until.ts';
 import { apiWorld } from '../../../../core/daemon/http/api-world.ts';
 import { openRig } from '../../../../core/daemon/manual-ports.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
 
-let folder = '';
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'geobooth-reload-'));
-});
-afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
+const folder = folderForEachTest('reload');
 
 const members = 'site = 192.0.2.11\nsite = 192.0.2.12\narbitrator = 192.0.2.13\n';
 const ticket = (name: string): string => `ticket = "${name}"\n  expire = 600\n`;
@@ -68,8 +61,8 @@ const HOUR_MS = 3_600_000;
 
 /** A daemon's part in reloads, started on what is in its folder, at that time of day. */
 async function start(name = 'host', epochMs = 0, cluster = 'none'): Promise<Host> {
-  const path = join(folder, name, 'ring.conf');
-  const stateDir = join(folder, name, 'state');
+  const path = join(folder.path, name, 'ring.conf');
+  const stateDir = join(folder.path, name, 'state');
   mkdirSync(stateDir, { recursive: true });
   if (!existsSync(path)) writeFileSync(path, A);
   const place = ['-S', '-c', path, '--state-dir', stateDir];
@@ -213,13 +206,13 @@ describe('a new key', () => {
     return keyFingerprint(loaded.value);
   };
   const withKey = (name = 'ring.key') => {
-    const text = `authfile = ${join(folder, 'host/ring.key')}\n${A}`;
+    const text = `authfile = ${join(folder.path, 'host/ring.key')}\n${A}`;
     return { text, key: { name, data: Buffer.from(second).toString('base64') } };
   };
-  const keyPath = (): string => join(folder, 'host/ring.key');
+  const keyPath = (): string => join(folder.path, 'host/ring.key');
   const startWithKey = async (): Promise<Host> => {
-    mkdirSync(join(folder, 'host'), { recursive: true });
-    writeFileSync(join(folder, 'host/ring.conf'), withKey().text);
+    mkdirSync(join(folder.path, 'host'), { recursive: true });
+    writeFileSync(join(folder.path, 'host/ring.conf'), withKey().text);
     writeFileSync(keyPath(), first, { mode: 0o600 });
     return start();
   };
@@ -257,7 +250,7 @@ describe('a new key', () => {
     'is rolled back immediately if the daemon exited with only %s still unchanged',
     async (old) => {
       const before = await startWithKey();
-      const path = join(folder, 'host', old);
+      const path = join(folder.path, 'host', old);
       const bytes = readFileSync(path);
       const text = withKey().text + ticket('two');
       await before.reloads.reload({ ...withKey(), text, revertAfterMs: HOUR_MS });

@@ -10,15 +10,10 @@ import {
   wasKeyEnded,
   type FileMerge,
 } from '../../../../../core/daemon/site/merge-files.ts';
-import { loadKey, type AuthKey } from '../../../../../core/ring/wire/authentication.ts';
+import type { AuthKey } from '../../../../../core/ring/wire/authentication.ts';
 import { cib, inFolder, useCibOnFile } from '../../../../site/io/cib-on-file.ts';
 import { describeWith } from '../../../../support/requirements.ts';
-
-function keyOf(text: string): AuthKey {
-  const key = loadKey(Buffer.from(text));
-  assert(key.ok);
-  return key.value;
-}
+import { keyOf } from '../../../../core/ring/wire/keys.ts';
 
 const PEM = 'api-identity.pem';
 const wanted = { user: 'ops', rights: ['read'], lifetimeMs: null } as const;

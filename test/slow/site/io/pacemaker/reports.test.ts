@@ -3,14 +3,13 @@ import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { pacemakerReports } from '../../../../../site/io/pacemaker/reports.ts';
-import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../../support/wait-until.ts';
 import { bundle } from '../../../../site/io/bundle.ts';
+import { folderForThisTest } from '../../../../support/test-folder.ts';
 
 /** Puts a cibadmin first on PATH, which runs the script in the folder that is returned. */
 async function withCibadmin(script: string): Promise<string> {
-  const { path: folder, remove } = await makeTemporaryDirectory('reports');
-  onTestFinished(remove);
+  const { path: folder } = await folderForThisTest('reports');
   writeFileSync(join(folder, 'cibadmin'), `#!/bin/sh\ncd "$(dirname "$0")"\n${script}`);
   chmodSync(join(folder, 'cibadmin'), 0o755);
   vi.stubEnv('PATH', `${folder}${delimiter}${process.env['PATH'] ?? ''}`);

@@ -7,7 +7,7 @@ import { allCommands } from '../../../../../../core/cli/geo/completion/command-f
 import { geo } from '../../../../../../site/geo-with-kinds.ts';
 import { manualPages } from '../../../../../../core/cli/geo/manual/manual-pages.ts';
 import { describeWith, distDirectory } from '../../../../../support/requirements.ts';
-import { makeTemporaryDirectory } from '../../../../../support/temporary-directory.ts';
+import { folderForThisTest } from '../../../../../support/test-folder.ts';
 
 test('the manual lists every command with all its options', () => {
   const pages = manualPages(geo, '1.2.3');
@@ -24,32 +24,26 @@ test('the manual lists every command with all its options', () => {
 
 describeWith(['linux', 'geobooth-build', 'man'], 'the built manual pages', () => {
   test('are rendered by man without warnings', async () => {
-    const folder = await makeTemporaryDirectory('manual');
+    const folder = await folderForThisTest('manual');
     mkdirSync(join(folder.path, 'home'));
     const pages = readdirSync(join(distDirectory, 'man'), { recursive: true, encoding: 'utf8' });
     const files = pages.filter((name) => /\.\d$/.test(name));
     expect(files.length).toBeGreaterThan(10);
-    try {
-      for (const file of files) {
-        const shown = spawnSync('man', ['--warnings', '-l', join(distDirectory, 'man', file)], {
-          encoding: 'utf8',
-          env: {
-            ...process.env,
-            HOME: join(folder.path, 'home'),
-            MANWIDTH: '80',
-            LC_ALL: 'C.UTF-8',
-          },
-          cwd: join(distDirectory, 'man'),
-          timeout: 60_000,
-        });
-        expect(shown.stderr, file).toBe('');
-        expect(shown.stdout, file).toContain('NAME');
-      }
-      expect(readFileSync(join(distDirectory, 'man/man8/geo.8'), 'utf8')).toContain(
-        'geo\\-booth(8)',
-      );
-    } finally {
-      await folder.remove();
+    for (const file of files) {
+      const shown = spawnSync('man', ['--warnings', '-l', join(distDirectory, 'man', file)], {
+        encoding: 'utf8',
+        env: {
+          ...process.env,
+          HOME: join(folder.path, 'home'),
+          MANWIDTH: '80',
+          LC_ALL: 'C.UTF-8',
+        },
+        cwd: join(distDirectory, 'man'),
+        timeout: 60_000,
+      });
+      expect(shown.stderr, file).toBe('');
+      expect(shown.stdout, file).toContain('NAME');
     }
+    expect(readFileSync(join(distDirectory, 'man/man8/geo.8'), 'utf8')).toContain('geo\\-booth(8)');
   });
 });

@@ -2,13 +2,10 @@
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../../../../../support/requirements.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../../../support/wait-until.ts';
+import { folderForAllTests } from '../../../../../support/test-folder.ts';
 
 const ring = 'site=192.0.2.11\nsite=192.0.2.12\narbitrator=192.0.2.13\nticket="ticket-a"\n';
 
@@ -40,12 +37,10 @@ const shells = [
 ];
 
 describeWith(['linux', 'geobooth-build', 'shells'], 'completion', () => {
-  let folder: TemporaryDirectory;
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('completion');
+  const folder = folderForAllTests('completion');
+  beforeAll(() => {
     writeFileSync(join(folder.path, 'ring.conf'), ring);
   });
-  afterAll(() => folder.remove());
 
   test.each(shells)('in $shell', async ({ shell, setUp }) => {
     const terminal = spawn('script', ['-qec', shell, '/dev/null'], {
