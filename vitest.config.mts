@@ -27,6 +27,8 @@ export default defineConfig({
         exclude: folders.filter((one) => one.startsWith(`${folder}/`)).map((one) => `${one}/**`),
         setupFiles: ['test/support/property-seed.ts'],
         maxWorkers: workers,
+        // Keeps transformed modules in node_modules, by their content, for later runs and other suites.
+        experimental: { fsModuleCache: true },
         // Suites run one after the other.
         sequence: { groupOrder },
         // These limits only end a test that hangs.

@@ -6,7 +6,13 @@
 export const tiers = {
   /** `npm test`. Its files share their modules, so a file that mocks one must call `vi.resetModules` first. */
   quick: {
-    quick: { folder: 'test', workers: '100%', isolate: false },
+    quick: {
+      folder: 'test',
+      workers: '100%',
+      isolate: false,
+      // Most code runs only briefly. With inlining, V8 spends twice as long optimizing it, on the cores that the tests need.
+      execArgv: ['--no-turbo-inlining'],
+    },
   },
   /** `.ci/run` */
   ci: {
