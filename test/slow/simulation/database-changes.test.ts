@@ -1,6 +1,6 @@
-/** test/slow/simulation has the longer operations on a witness, and the mutants. */
+/** test/seeds has the longer operations on a witness, and the mutants. */
 import { expect, test } from 'vitest';
-import { enumerate, faults, operations } from './database-changes.ts';
+import { enumerate, faults, operations } from '../../simulation/changes/database-changes.ts';
 
 const PATIENT = { timeout: 120_000 };
 
