@@ -27,7 +27,7 @@ beforeAll(async () => {
   const slow = { timeoutMs: 300_000 };
   await runOrThrow(
     'skopeo',
-    ['copy', '--dest-oci-accept-uncompressed-layers', archive, `oci:${layout}`],
+    ['copy', archive, `oci:${layout}`],
     slow,
   );
   await runOrThrow('umoci', ['unpack', '--image', layout, path('bundle')], slow);
