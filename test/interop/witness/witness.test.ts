@@ -14,29 +14,29 @@ import {
   credentialsText,
   sasToken,
 } from '../../lab/object-stores.ts';
+import { admitDuring } from '../../lab/ring.ts';
+import {
+  oneLine,
+  outcomeOf,
+  PATIENCE,
+  SLOWING,
+  untilReported,
+  untilSaid,
+} from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { chapterAddresses, type ChapterHosts, installedHosts, sites } from '../chapter/hosts.ts';
 import {
-  chapterAddresses,
-  makeChapterHosts,
-  type ChapterHosts,
-  type HostName,
-} from '../chapter/hosts.ts';
-import { STORE_HOST, STORE_URL, shellLine, type HostedStore } from '../chapter/store-host.ts';
-import {
-  prepareHosts,
-  runOn,
-  serviceRuns,
-  serviceTicks,
-  sites,
-  typeWitnessPage,
-} from './manual-setup.ts';
+  hostStore,
+  STORE_HOST,
+  STORE_URL,
+  shellLine,
+  type HostedStore,
+} from '../chapter/store-host.ts';
+import { serviceRuns, serviceTicks, typeWitnessPage } from './manual-setup.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'object-stores'] as const;
-const STORY = { timeout: 900_000 };
-const PATIENCE = { timeoutMs: 90_000, everyMs: 500 };
-/** Both sites probe the same object, and each must win 20 races, which can take SeaweedFS 8 s each. */
-const BOTH_PROBES = { ...PATIENCE, timeoutMs: 500_000 };
+const LEASE_S = 16;
 const [first, second] = sites;
 type Site = (typeof sites)[number];
 
@@ -47,41 +47,21 @@ describeWith(needs, 'a ring with a witness', () => {
   let objects = 0;
   const standby = (): Site => (holder === first ? second : first);
 
-  const say = (host: HostName, line: string, input = '') => runOn(hosts, host, line, input);
-  async function output(host: HostName, line: string): Promise<string> {
-    const { stdout, stderr } = await hosts.run(host, line);
-    return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
-  }
-  const until = (host: HostName, line: string, expected: RegExp, patience = PATIENCE) =>
-    waitUntil(
-      `"${line}" at ${host} to match ${String(expected)}`,
-      async () => {
-        const text = await output(host, line);
-        if (expected.test(text)) return text;
-        throw new Error(text);
-      },
-      patience,
-    );
-  const untilProtected = (): Promise<string> =>
-    until(
+  const say = (host: string, line: string) => hosts.say(host, line).then(oneLine);
+  const output = async (host: string, line: string) => (await outcomeOf(hosts, host, line)).text;
+  const until = (host: string, line: string, expected: RegExp) =>
+    untilSaid(hosts, host, line, expected);
+  const untilProtected = () =>
+    untilReported(
+      hosts,
       holder,
-      'geo status db',
-      new RegExp(`^db up at ${holder}[^;]*; next: ${standby()} \\(ready\\)`),
+      new RegExp(`up at ${holder}[^;]*; next: ${standby()} \\(ready\\)`),
     );
-  const drop = (host: HostName, ...from: HostName[]) =>
-    say(
-      host,
-      'nft -f -',
-      `add table ip lab\nadd chain ip lab input { type filter hook input priority 0 ; }
-add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join(', ')} } drop\n`,
-    );
-  const heal = (host: HostName) => say(host, 'nft delete table ip lab');
 
   const ticks = () => serviceTicks(hosts);
   const runs = () => serviceRuns(hosts);
-  /** Longer than a lease. */
   const untilLeasePassed = (): Promise<unknown> => {
-    const wanted = ticks().length + 110;
+    const wanted = ticks().length + 11 * LEASE_S;
     return waitUntil(
       'the service to run for a whole lease',
       () => ticks().length > wanted,
@@ -122,24 +102,18 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
   }
 
   beforeAll(async () => {
-    hosts = await makeChapterHosts();
-    store = await prepareHosts(hosts);
-  }, STORY.timeout);
-  afterAll(() => hosts.dispose(), STORY.timeout);
+    hosts = await installedHosts();
+    store = await hostStore(hosts);
+  });
+  afterAll(() => hosts.dispose());
 
-  test('can be set up with the commands in the manual', STORY, async () => {
-    await typeWitnessPage(hosts, store, 'expire=10 renewal-freq=4100ms timeout=1');
+  test('can be set up with the commands in the manual', async () => {
+    await typeWitnessPage(hosts, store, `expire=${LEASE_S} renewal-freq=6100ms timeout=1500ms`);
     await untilProtected();
     expect(await output(second, 'geo doctor')).toContain('its store passes the probe');
-    await until(
-      second,
-      'geo status --full',
-      /witness https:\S+\/ring: answers; cluster1-node1 wrote .* ago, probed .* ago/,
-      BOTH_PROBES,
-    );
   });
 
-  test('sync and a new key skip the witness, and a repeated command changes nothing', STORY, () =>
+  test('sync and a new key skip the witness, and a repeated command changes nothing', () =>
     withoutStop(async () => {
       const path = join(hosts.folderOf(first), 'etc-booth/booth.conf');
       const text = readFileSync(path, 'utf8');
@@ -165,41 +139,44 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
           `geo booth witness add ${STORE_URL}/ready --credentials ${store.credentials} --replace witness`,
         ),
       ).toContain('exists already');
-    }),
-  );
+    }));
 
-  test('the holder loses power, and the other site takes over', STORY, () =>
+  test('the link between the sites is cut, and the holder keeps running', () =>
+    withoutStop(async () => {
+      const repair = await hosts.network.cutOneWay(standby(), holder);
+      await untilLeasePassed();
+      await repair();
+    }));
+
+  // Both sites probe the same object, and each must win 20 races, which can take SeaweedFS 8 s each.
+  test('both sites have probed the store meanwhile', async () => {
+    const probed = /witness https:\S+\/ring: answers; cluster1-node1 wrote .* ago, probed .* ago/;
+    const isProbed = async () => probed.test(await output(second, 'geo status --full'));
+    await waitUntil('the probes', isProbed, { ...SLOWING, timeoutMs: 500_000 });
+  });
+
+  test('the holder loses power, and the other site takes over', () =>
     failsOver(
       () => hosts.cutPower(holder),
       (site) => hosts.restorePower(site),
-    ),
-  );
+    ));
 
-  test('the link between the sites is cut, and the holder keeps running', STORY, () =>
+  test('the holder is cut off from the other site and the store, and stops before the takeover', () =>
+    failsOver(
+      () => hosts.network.cutOneWay([standby(), STORE_HOST], holder),
+      () => hosts.network.heal(),
+    ));
+
+  test('the store is down, and the service keeps running', () =>
     withoutStop(async () => {
-      await drop(holder, standby());
-      await untilLeasePassed();
-      await heal(holder);
-    }),
-  );
-
-  test(
-    'the holder is cut off from the other site and the store, and stops before the takeover',
-    STORY,
-    () => failsOver(() => drop(holder, standby(), STORE_HOST), heal),
-  );
-
-  test('the store is down, and the service keeps running', STORY, () =>
-    withoutStop(async () => {
-      await drop(STORE_HOST, ...sites);
+      const repair = await hosts.network.cutOneWay(sites, STORE_HOST);
       await untilLeasePassed();
       await until(holder, 'geo status --full', /witness gives no vote to .*: .*s3.example.com/);
       expect(await output(holder, 'geo status db')).toContain('UNPROTECTED');
-      await heal(STORE_HOST);
-    }),
-  );
+      await repair();
+    }));
 
-  test('the store refuses all writes, and the standby site detects it', STORY, () =>
+  test('the store refuses all writes, and the standby site detects it', () =>
     withoutStop(async () => {
       const denial = { Effect: 'Deny', Principal: '*', Action: 's3:PutObject' };
       const Statement = [{ ...denial, Resource: `arn:aws:s3:::${BUCKET}/*` }];
@@ -207,36 +184,30 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
       await until(standby(), 'geo status db', /^db up at \S+ .*UNPROTECTED/);
       await store.request('DELETE', '?policy=');
       await until(standby(), 'geo status db', /^db up at [^;]*; next: \S+ \(ready\)/);
-    }),
-  );
+    }));
 
-  test('a planned move works', STORY, () =>
+  test('a planned move works', () =>
     failsOver(
       () => say(holder, `geo move db ${standby()}`),
       () => Promise.resolve(),
-    ),
-  );
+    ));
 
-  test(
-    'read-only credentials are refused, and an update restores the missing settings of a site',
-    STORY,
-    () =>
-      withoutStop(async () => {
-        const readOnly = store.credentialsWith('read-only.ini', credentialsText(READ_ONLY_KEYS));
-        expect(
-          await output(holder, `geo booth witness update --credentials ${readOnly}`),
-        ).toContain('refuses the credentials to write');
-        await say(standby(), 'rm /etc/booth/booth.witness');
-        await until(
-          holder,
-          'geo status --full',
-          /no vote to \S+: \S+ has no settings.*geo booth witness update/,
-        );
-        await say(holder, 'geo booth witness update');
-      }),
-  );
+  test('read-only credentials are refused, and an update restores the missing settings of a site', () =>
+    withoutStop(async () => {
+      const readOnly = store.credentialsWith('read-only.ini', credentialsText(READ_ONLY_KEYS));
+      expect(await output(holder, `geo booth witness update --credentials ${readOnly}`)).toContain(
+        'refuses the credentials to write',
+      );
+      await say(standby(), 'rm /etc/booth/booth.witness');
+      await until(
+        holder,
+        'geo status --full',
+        /no vote to \S+: \S+ has no settings.*geo booth witness update/,
+      );
+      await say(holder, 'geo booth witness update');
+    }));
 
-  test('a corrupt or deleted object is reported, and is not rewritten', STORY, () =>
+  test('a corrupt or deleted object is reported, and is not rewritten', () =>
     withoutStop(async () => {
       await store.request('PUT', key(), '{"some":"thing"}');
       await expectTrouble('witness-garbled', /is not that of a witness/);
@@ -245,40 +216,31 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
       await expectTrouble('witness-deleted', /ring does not exist/);
       await expect(store.request('GET', key())).rejects.toThrow('404');
       await replaceWitness();
-    }),
-  );
+    }));
 
-  test(
-    'an object restored to an old version is never used again, even after a restart',
-    STORY,
-    async () => {
-      const old = await store.request('GET', key());
-      let newer = old;
-      await waitUntil(
-        'a renewal',
-        async () => (newer = await store.request('GET', key())) !== old,
-        PATIENCE,
-      );
-      await store.request('PUT', key(), old);
-      await expectTrouble('witness-restored', /went back from version \d+ to \d+/);
-      await store.request('PUT', key(), newer);
-      await say(standby(), 'geo booth restart');
-      await until(standby(), 'geo status --full', /no vote to \S+ and \S+: .*went back/);
-    },
-  );
+  test('an object restored to an old version is never used again, even after a restart', async () => {
+    const old = await store.request('GET', key());
+    let newer = old;
+    await waitUntil(
+      'a renewal',
+      async () => (newer = await store.request('GET', key())) !== old,
+      PATIENCE,
+    );
+    await store.request('PUT', key(), old);
+    await expectTrouble('witness-restored', /went back from version \d+ to \d+/);
+    await store.request('PUT', key(), newer);
+    await say(standby(), 'geo booth restart');
+    await until(standby(), 'geo status --full', /no vote to \S+ and \S+: .*went back/);
+  });
 
-  test('an arbitrator replaces the witness, and Azure replaces the arbitrator', STORY, () =>
+  test('an arbitrator replaces the witness, and Azure replaces the arbitrator', () =>
     withoutStop(async () => {
       const address = chapterAddresses[STORE_HOST];
-      const log = join(hosts.folderOf(STORE_HOST), 'replace.log');
-      const replaced = say(holder, `geo booth member replace witness ${address} 2>${log}`);
-      const invitation = await waitUntil(
-        'an invitation',
-        () => /geobooth1\.\S+/.exec(readFileSync(log, 'utf8'))?.[0],
-        PATIENCE,
+      await admitDuring(
+        hosts,
+        [holder, `geo booth member replace witness ${address}`],
+        [STORE_HOST],
       );
-      await say(STORE_HOST, 'geo join', invitation);
-      await replaced;
       expect(await output(standby(), 'ls /etc/booth')).not.toContain('witness');
       await say(
         STORE_HOST,
@@ -299,46 +261,40 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
       expect(said).toContain('http:// is not encrypted');
       await say(STORE_HOST, 'geo booth stop && geo booth disable');
       await until(holder, 'geo status --full', /the SAS token of the witness expires in/);
-    }),
-  );
+    }));
 
-  test('the other site takes over with the vote of Azure', STORY, () =>
+  test('the other site takes over with the vote of Azure', () =>
     failsOver(
       () => hosts.cutPower(holder),
       (site) => hosts.restorePower(site),
-    ),
-  );
+    ));
 
-  test(
-    'an expired token is reported, and no secret appears in a log or a support bundle',
-    STORY,
-    async () => {
-      const [good, expired] = [86_400_000, -1000].map((ms) => sasToken('rcw', Date.now() + ms));
-      for (const site of sites) {
-        const text = readFileSync(join(hosts.folderOf(site), 'etc-booth/booth.witness'), 'utf8');
-        hosts.write(
-          site,
-          'etc-booth/booth.witness',
-          text.replace(/(?<=sas_token = ).*/, expired ?? ''),
-        );
-      }
-      await expectTrouble('witness-expired', /the SAS token expired at/);
-      const told = await output(
-        holder,
-        'cd /run && geo report >/dev/null 2>&1; tar -xzOf geobooth-report*; ps -eo args; geo doctor --json',
+  test('an expired token is reported, and no secret appears in a log or a support bundle', async () => {
+    const [good, expired] = [86_400_000, -1000].map((ms) => sasToken('rcw', Date.now() + ms));
+    for (const site of sites) {
+      const text = readFileSync(join(hosts.folderOf(site), 'etc-booth/booth.witness'), 'utf8');
+      hosts.write(
+        site,
+        'etc-booth/booth.witness',
+        text.replace(/(?<=sas_token = ).*/, expired ?? ''),
       );
-      expect(told).toContain('witness-expired');
-      for (const secret of [KEYS.secret, 'sig='])
-        expect([told, ...sites.map((site) => hosts.logs(site))].join()).not.toContain(secret);
-      await say(
-        holder,
-        `geo booth witness update --credentials ${store.credentialsWith('new.ini', `sas_token = ${good ?? ''}\n`)}`,
-      );
-      await untilProtected();
-    },
-  );
+    }
+    await expectTrouble('witness-expired', /the SAS token expired at/);
+    const told = await output(
+      holder,
+      'cd /run && geo report >/dev/null 2>&1; tar -xzOf geobooth-report*; ps -eo args; geo doctor --json',
+    );
+    expect(told).toContain('witness-expired');
+    for (const secret of [KEYS.secret, 'sig='])
+      expect([told, ...sites.map((site) => hosts.logs(site))].join()).not.toContain(secret);
+    await say(
+      holder,
+      `geo booth witness update --credentials ${store.credentialsWith('new.ini', `sas_token = ${good ?? ''}\n`)}`,
+    );
+    await untilProtected();
+  });
 
-  test('the witness can be removed', STORY, async () => {
+  test('the witness can be removed', async () => {
     const before = runs();
     expect(await say(holder, 'geo booth witness remove')).toContain('you can delete the objects');
     for (const site of sites)

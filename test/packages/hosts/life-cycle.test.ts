@@ -3,10 +3,11 @@
  * README, downgrade and upgrade while a ticket is held, failover, and removal at the holder.
  */
 import { expect, test } from 'vitest';
+import { arbitrator, one, two } from '../../interop/chapter/hosts.ts';
 import { tellStory } from '../../interop/chapter/story.ts';
 import { ring, wayBack } from '../../interop/chapter/typed-pages.ts';
 import { install, until } from './packages.ts';
-import { arbitrator, expectConfined, keepHeld, one, readmeHosts, two } from './readme-hosts.ts';
+import { expectConfined, keepHeld, readmeHosts } from './readme-hosts.ts';
 
 const lab = await readmeHosts('today.deb', 'first.deb');
 const story = tellStory(lab);

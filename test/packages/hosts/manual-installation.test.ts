@@ -1,14 +1,14 @@
 /** The package replaces the first release, which was installed by hand. */
 import { cpSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { chapterAddresses } from '../../interop/chapter/hosts.ts';
+import { arbitrator, chapterAddresses, one, two } from '../../interop/chapter/hosts.ts';
 import { tellStory } from '../../interop/chapter/story.ts';
 import { ringByCommands, unitFile } from '../../interop/chapter/typed-pages.ts';
 import { writeRing } from '../../lab/booth-ring.ts';
 import type { Host } from '../../lab/host.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { FIRST_RELEASE, install } from './packages.ts';
-import { arbitrator, expectConfined, keepHeld, one, readmeHosts, two } from './readme-hosts.ts';
+import { expectConfined, keepHeld, readmeHosts } from './readme-hosts.ts';
 
 const lab = await readmeHosts('today.deb');
 const story = tellStory(lab);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, inject } from 'vitest';
 import type { Host } from '../../lab/host.ts';
 import type { Lab } from '../../lab/lab.ts';
+import { SLOWING } from '../../lab/until.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { runOrThrow } from '../../support/run-command.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -83,9 +84,9 @@ export async function hostsWith<Name extends string>(
   return lab;
 }
 
-/** Waits until the line succeeds, and returns its output. Most lines start Node, so it tries them seldom. */
+/** Waits until the line succeeds, and returns its output. */
 export const until = (host: Host, line: string): Promise<string> =>
-  waitUntil(`${line} on ${host.name}`, () => host.say(line), { timeoutMs: 240_000, everyMs: 1500 });
+  waitUntil(`${line} on ${host.name}`, () => host.say(line), SLOWING);
 
 /** Waits until the host lists that leader, and then until the end of the lease has moved. */
 export async function untilRenewed(host: Host, leader: string): Promise<void> {

@@ -1,16 +1,16 @@
 // The three hosts of the README, without Node, and a client that notices any gap of the web server at site 1.
 import { beforeAll, expect } from 'vitest';
-import { chapterAddresses, type HostName } from '../../interop/chapter/hosts.ts';
+import {
+  arbitrator,
+  chapterAddresses,
+  type HostName,
+  one,
+  two,
+} from '../../interop/chapter/hosts.ts';
 import type { Host } from '../../lab/host.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { systemOf } from '../hosts.ts';
 import { debian12, hostsWith, type PackageName, until, untilRenewed } from './packages.ts';
-
-export const [one, two, arbitrator] = [
-  'cluster1-node1',
-  'cluster2-node1',
-  'arbitrator-node',
-] as const;
 
 export async function readmeHosts(...packages: PackageName[]): Promise<Lab<HostName>> {
   const lab = await hostsWith(packages, {
