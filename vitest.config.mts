@@ -3,6 +3,8 @@ import { LongFilesFirst } from './test/support/long-files-first.mts';
 import { tiers } from './test/tiers.mjs';
 
 // Reading these takes a third of Node's start time, and the tests start Node thousands of times.
+// Only npm needs them, when it installs the dependencies of an earlier release.
+process.env['GEOBOOTH_NPM_CA_CERTS'] ??= process.env['NODE_EXTRA_CA_CERTS'] ?? '';
 delete process.env['NODE_EXTRA_CA_CERTS'];
 // Pacemaker's tools work without root, but Debian leaves their folder out of an ordinary user's PATH.
 process.env['PATH'] += ':/usr/sbin:/sbin';

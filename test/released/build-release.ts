@@ -21,6 +21,14 @@ function lockIn(folder: string): string {
   return text.slice(text.indexOf('"node_modules/'));
 }
 
+/** vitest.config.mts has moved the extra authorities, which npm needs behind a proxy. */
+function installDependencies(cwd: string): Promise<unknown> {
+  const authorities = process.env['GEOBOOTH_NPM_CA_CERTS'];
+  const env = authorities ? { NODE_EXTRA_CA_CERTS: authorities } : {};
+  const args = ['ci', '--ignore-scripts', '--no-audit', '--no-fund'];
+  return runOrThrow('npm', args, { ...noHurry, cwd, env });
+}
+
 /** `release`: its name in `releases.txt`. Returns the folder of the programs. They are built once for each clone. */
 export async function buildRelease(release: string): Promise<string> {
   const commit = commits.get(release);
@@ -49,7 +57,7 @@ export async function buildCommit(commit: string): Promise<string> {
     await runOrThrow('tar', ['xf', 'sources.tar'], options);
     if (lockIn(making) === lockIn(root))
       symlinkSync(join(root, 'node_modules'), join(making, 'node_modules'));
-    else await runOrThrow('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], options);
+    else await installDependencies(making);
     await runOrThrow(process.execPath, ['esbuild.config.mjs'], options);
     // The link leads to a folder that contains it, which would send recursive searches in circles.
     for (const name of ['node_modules', 'sources.tar'])
