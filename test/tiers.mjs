@@ -67,8 +67,6 @@ export const tiers = {
     postgres: { folder: 'test/interop/postgres', workers: 3 },
     // Tuning refuses short times on a disk that other tests keep busy.
     tuned: { folder: 'test/interop/tuned', workers: 1 },
-    locations: { folder: 'test/interop/locations', workers: 1 },
-    production: { folder: 'test/interop/production', workers: 1 },
     witness: { folder: 'test/interop/witness', workers: 2 },
     packages: { folder: 'test/packages', workers: 2 },
     hosts: {

@@ -1,8 +1,9 @@
 // What happens to a database in the part `postgres`.
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hostNames } from '../interop/chapter/hosts.ts';
 import { otherThan, type Site } from '../interop/postgres/database-hosts.ts';
+import * as faults from '../lab/faults.ts';
+import { holder, inTurn, lasting, members, type Stage, type Step } from '../lab/faults.ts';
 import type { Manager } from './database-managers.ts';
 
 export interface Contender extends Manager {
@@ -10,78 +11,69 @@ export interface Contender extends Manager {
   primary: Site;
 }
 
+export interface Run extends Stage {
+  readonly at: Contender;
+  /** Counts the repetitions of the event. */
+  readonly run: number;
+}
+
 export interface Event {
   readonly what: string;
-  readonly strike: (at: Contender, run: number) => Promise<unknown>;
-  readonly repair?: (at: Contender, former: Site) => Promise<unknown>;
+  /** A fault is repaired once the client commits again. A move returns the new primary. */
+  readonly strike: Step<Run>;
 }
 
 export const move: Event = {
   what: 'planned move',
-  strike: (at) => at.move(at.primary).then(() => otherThan(at.primary)),
+  strike: ({ at }) => at.move(at.primary).then(() => otherThan(at.primary)),
 };
 
 export const powerCut: Event = {
   what: 'power cut',
-  strike: ({ hosts, primary }) => hosts.cutPower(primary),
-  repair: (at, former) => at.boot(former),
+  strike: inTurn<Run>(
+    (stage) => Promise.resolve(() => stage.at.afterBoot(stage.holder as Site)),
+    faults.powerCut(holder),
+  ),
 };
 
-export const cutOff: Event = {
-  what: 'holder cut off',
-  strike: ({ hosts, primary }) => hosts.network.cut(primary, hostNames),
-  repair: ({ hosts }) => hosts.network.heal(),
-};
+export const cutOff: Event = { what: 'holder cut off', strike: faults.cutOff(holder) };
 
-/** Both changes of the rules take equally long, so the time counts from the beginning of the first. */
 export const cutOffFor = (seconds: number): Event => ({
   what: `holder cut off for ${String(seconds)} s`,
-  strike: async (at, run) => {
-    await Promise.all([sleep(1000 * seconds), cutOff.strike(at, run)]);
-    await at.hosts.network.heal();
-  },
+  strike: lasting(1000 * seconds, faults.cutOff(holder)),
 });
+
+/** The time counts only once the fault is in force. */
+const forEightSeconds = (fault: Step): Step => faults.repaired(fault, () => sleep(8000));
 
 export const allLinksDown: Event = {
   what: 'all links down for 8 s',
-  strike: ({ hosts }) =>
-    hosts.network
-      .cut(hostNames, hostNames)
-      .then(() => sleep(8000))
-      .then(() => hosts.network.heal()),
+  strike: forEightSeconds(faults.cut(members, members)),
 };
 
 /** That disk also has the configuration and the logs. */
 export const stalledJournals: Event = {
   what: 'disks of all journals stalled for 8 s',
-  strike: async ({ hosts }) => {
-    const thaws = await Promise.all(hostNames.map((host) => hosts.freeze(host, 'system')));
-    await sleep(8000);
-    await Promise.all(thaws.map((thaw) => thaw()));
-  },
+  strike: forEightSeconds(faults.frozenDisk(members, 'system')),
 };
 
 /** Each member in turn, and then all at once. The daemons stay away for longer than the short lease, as in a slow upgrade. */
 export const restart: Event = {
   what: 'restart of daemons',
-  strike: ({ hosts }, run) =>
-    Promise.all(
-      hostNames
-        .filter((_, index) => [index, 3].includes(run % 4))
-        .map((host) => hosts.say(host, 'geo booth stop && sleep 4 && geo booth start')),
-    ),
+  strike: faults.byCommand<Run>(
+    (stage) => members(stage).filter((_, index) => [index, 3].includes(stage.run % 4)),
+    'geo booth stop && sleep 4 && geo booth start',
+  ),
 };
 
 export const overload = (minutes: number): Event => ({
   what: `${String(minutes)} min with busy cores and 1 % loss`,
-  strike: async ({ hosts }) => {
-    await hosts.network.cutOneWay(hostNames, hostNames, 'numgen random mod 100 == 0');
-    for (let index = 0; index < 2 * availableParallelism(); index += 1)
-      await hosts.say(
-        'client',
-        `timeout ${String(60 * minutes)} sha256sum /dev/zero >/dev/null 2>&1 &`,
-      );
-    await sleep(60_000 * minutes);
-  },
-  repair: ({ hosts }) => hosts.network.heal(),
+  strike: inTurn(
+    faults.packetLoss(members, 1),
+    faults.byCommand(
+      () => Array<string>(2 * availableParallelism()).fill('client'),
+      `timeout ${String(60 * minutes)} sha256sum /dev/zero >/dev/null 2>&1 &`,
+    ),
+    () => sleep(60_000 * minutes),
+  ),
 });

@@ -11,7 +11,7 @@ import {
   type DatabaseHosts,
   type Site,
 } from '../interop/postgres/database-hosts.ts';
-import { TUNE, setUpDatabase, untilProtected } from '../interop/postgres/under-load.ts';
+import { TUNE, setUpForPoolers, untilProtected } from '../interop/postgres/under-load.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 export interface Manager {
@@ -19,17 +19,18 @@ export interface Manager {
   /** Waits until the standby is synchronous, and would take over in the configured time. */
   untilReady: (primary: Site) => Promise<unknown>;
   readonly move: (from: Site) => Promise<unknown>;
-  readonly boot: (site: Site) => Promise<unknown>;
+  /** Starts what the boot of that host does not. */
+  readonly afterBoot: (site: Site) => Promise<unknown>;
 }
 
 export async function geobooth(hosts: DatabaseHosts): Promise<Manager> {
-  await setUpDatabase(hosts);
+  await setUpForPoolers(hosts);
   await hosts.say(sites[0], TUNE);
   return {
     hosts,
     untilReady: (primary) => untilProtected(hosts, primary, 5),
     move: (from) => hosts.say(from, `geo move db ${otherThan(from)}`),
-    boot: (site) => hosts.restorePower(site),
+    afterBoot: () => Promise.resolve(),
   };
 }
 
@@ -95,6 +96,6 @@ export async function patroni(hosts: DatabaseHosts): Promise<Manager> {
       ),
     move: (from) =>
       hosts.say(from, `patronictl -c ${CONFIG} switchover --candidate ${otherThan(from)} --force`),
-    boot: (site) => hosts.restorePower(site).then(() => start(site)),
+    afterBoot: start,
   };
 }

@@ -5,10 +5,10 @@ import {
   sites,
   type DatabaseHosts,
 } from '../interop/postgres/database-hosts.ts';
-import { INCLUDED, PASSWORD_FILE, startPgBouncer } from '../interop/postgres/pgbouncer.ts';
+import { addPooler, startPgBouncer } from '../interop/postgres/pgbouncer.ts';
 import {
   TUNE,
-  setUpDatabase,
+  setUpForPoolers,
   startLoad,
   untilProtected,
   type Noticed,
@@ -27,15 +27,12 @@ async function story(hosts: DatabaseHosts, say: Say): Promise<Record<string, Not
   say(
     'Setting up two sites with PostgreSQL, an arbitrator and a client, each in a private network.',
   );
-  await setUpDatabase(hosts);
+  await setUpForPoolers(hosts);
   say(`\n$ ${TUNE}`);
   say(await hosts.say(one, `${TUNE} 2>/run/errors || ! cat /run/errors`));
   if (hasPooler) {
     await startPgBouncer(hosts, one);
-    await hosts.say(
-      one,
-      `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
-    );
+    await addPooler(hosts, one);
   }
   await untilProtected(hosts, one, 5);
   const load = await startLoad(hosts, hasPooler ? addresses[one] : undefined);

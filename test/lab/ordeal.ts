@@ -86,14 +86,17 @@ export async function suffer<S extends Stage>(
 export function playOrdeal<S extends Stage>(ordeal: Ordeal<S>): void {
   const all = { ...ordeal.searched, ...ordeal.trials };
   const order = orderOf(Object.keys(ordeal.trials), Object.keys(all));
+  const limit = ordeal.timeoutMs === undefined ? {} : { timeout: ordeal.timeoutMs };
   let [stage, hasFailed]: [S | undefined, boolean] = [undefined, false];
   for (const [index, name] of order.entries()) {
     const title = `fault ${String(index + 1)}: ${name}`;
-    test(title, { timeout: ordeal.timeoutMs }, async ({ skip, onTestFailed }) => {
+    test(title, limit, async ({ skip, onTestFailed }) => {
       skip(hasFailed, 'an earlier fault has failed');
       onTestFailed(() => {
         hasFailed = true;
-        console.log(`To repeat it: GEOBOOTH_FAULTS="${order.slice(0, index + 1).join(';')}"`);
+        const names = order.slice(0, index + 1).join(';');
+        const seed = process.env['GEOBOOTH_SEED'] ?? '';
+        console.log(`To repeat it: GEOBOOTH_SEED=${seed} GEOBOOTH_FAULTS="${names}"`);
       });
       console.log(title);
       const sinceMs = Date.now();

@@ -34,7 +34,9 @@ export const ledgerOf = (writes: () => readonly Write[], timeoutMs = 120_000): L
     const isNext = ({ kind, address, startMs }: Write): boolean =>
       startMs >= sinceMs && kind === 'commit' && (addresses?.includes(address) ?? true);
     const what = `a commit at ${addresses?.join(' or ') ?? 'any address'}`;
-    return waitUntil(what, () => writes().find(isNext), { timeoutMs, everyMs: 100 });
+    const recent = (all = writes()) =>
+      all.slice(all.findLastIndex((one) => one.endMs < sinceMs) + 1);
+    return waitUntil(what, () => recent().find(isNext), { timeoutMs, everyMs: 100 });
   },
   lost: async (readIds) => {
     const acknowledged = commitsIn(writes());
@@ -51,7 +53,8 @@ function parseWrite(line: string): Write {
 
 /** Follows a file with the ASCII lines KIND ADDRESS ID HEXADECIMAL-TIMELINE START-MS END-MS. Each is parsed once. */
 export function writesInFile(path: string): () => readonly Write[] {
-  let [writes, offset]: [readonly Write[], number] = [[], 0];
+  const writes: Write[] = [];
+  let offset = 0;
   return () => {
     if (!existsSync(path)) return writes;
     const descriptor = openSync(path, 'r');
@@ -60,7 +63,8 @@ export function writesInFile(path: string): () => readonly Write[] {
     closeSync(descriptor);
     const complete = added.subarray(0, added.lastIndexOf('\n') + 1);
     offset += complete.length;
-    return (writes = writes.concat(String(complete).split('\n').slice(0, -1).map(parseWrite)));
+    for (const line of String(complete).split('\n').slice(0, -1)) writes.push(parseWrite(line));
+    return writes;
   };
 }
 

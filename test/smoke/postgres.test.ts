@@ -7,7 +7,8 @@ import {
 } from '../interop/postgres/database-hosts.ts';
 import { faults } from '../interop/postgres/faults.ts';
 import { typePostgresPage } from '../interop/postgres/manual-setup.ts';
-import { ordealOf } from '../interop/postgres/ordeal.ts';
+import { databaseOn } from '../interop/postgres/stage.ts';
+import { suffer } from '../lab/ordeal.ts';
 import { unmetRequirements } from '../support/machine.ts';
 import { testWith } from '../support/requirements.ts';
 
@@ -20,7 +21,5 @@ testWith(needs, 'PostgreSQL, set up as in the manual, loses no commit in a power
   onTestFinished(() => hosts.dispose());
   await installDebianClusters(hosts);
   await typePostgresPage(hosts);
-  const { expectNoHarm, suffer } = ordealOf(hosts);
-  await expectNoHarm();
-  await suffer('a power cut', faults['a power cut']);
+  await suffer(databaseOn(hosts), faults['a power cut']);
 });

@@ -5,13 +5,12 @@ import {
   locationOf,
   lyon,
   makeFourHosts,
-  needs,
   paris,
   servers,
   type FourHosts,
   type Replication,
-} from '../../interop/locations/four-hosts.ts';
-import { addresses, type Name } from '../../interop/postgres/database-hosts.ts';
+} from '../../interop/postgres/locations/four-hosts.ts';
+import { addresses, needsWithDisks, type Name } from '../../interop/postgres/database-hosts.ts';
 import { startLoad } from '../../interop/postgres/under-load.ts';
 import { compareAt } from '../measure.ts';
 import type { Part, PartContext } from '../part.ts';
@@ -93,7 +92,7 @@ async function measureLosses(
 export const locationsPart: Part = {
   name: 'locations',
   title: 'Two hosts in each of two locations, 20 ms apart, with a failover time of 10 s',
-  needs,
+  needs: needsWithDisks,
   limitSecs: { full: 2400, quick: 900 },
   run: async (context) => {
     for (const replication of ['nearby', 'everywhere'] as const) {

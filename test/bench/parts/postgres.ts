@@ -9,9 +9,10 @@ import {
   sites,
   type DatabaseHosts,
 } from '../../interop/postgres/database-hosts.ts';
-import { INCLUDED, PASSWORD_FILE, startPgBouncer } from '../../interop/postgres/pgbouncer.ts';
+import { addPooler, startPgBouncer } from '../../interop/postgres/pgbouncer.ts';
 import { startLoad, untilProtected, type Noticed } from '../../interop/postgres/under-load.ts';
 import { roundTripOf } from '../../lab/line.ts';
+import type { Repair } from '../../lab/network.ts';
 import { barChart } from '../chart.ts';
 import {
   allLinksDown,
@@ -56,11 +57,14 @@ async function play(
   for (let run = 0; run < runs; run += 1) {
     await at.untilReady(at.primary);
     await sleep((2000 * run) / runs);
-    const noticed = await load.watch(() => event.strike(at, run));
+    const ring = { ticket: 'db', sites, arbitrators: ['arbitrator-node'], holder: at.primary };
+    const stage = { ...ring, lab: at.hosts, ledger: load.ledger, at, run };
+    let result: unknown;
+    const noticed = await load.watch(async () => (result = await event.strike(stage)));
     process.stderr.write(`${at.name}, ${event.what}: ${String(noticed.pauseMs)} ms\n`);
     if (at.name === 'geobooth' && noticed.lost + noticed.overlapMs > 0)
       throw new Error(`${event.what}: ${JSON.stringify(noticed)}`);
-    await event.repair?.(at, at.primary);
+    if (typeof result === 'function') await (result as Repair)();
     at.primary = noticed.primary;
     all.push(noticed);
   }
@@ -117,10 +121,7 @@ async function idleRow(both: readonly Contender[], minutes: number): Promise<Mea
 
 async function pooledRows(at: Contender, runs: number): Promise<Measure[]> {
   await startPgBouncer(at.hosts, sites[1]);
-  await at.hosts.say(
-    sites[1],
-    `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
-  );
+  await addPooler(at.hosts, sites[1]);
   const pooled = { ...move, what: 'move behind PgBouncer' };
   return rowsOf(pooled.what, await play(at, pooled, runs, addresses[sites[1]]));
 }

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { credentialsText, READ_ONLY_KEYS } from '../../lab/object-stores.ts';
 import { admit } from '../../lab/ring.ts';
 import { untilProtected } from '../../lab/until.ts';
+import { twoWritersMs } from '../../lab/writes.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { labNeeds } from '../chapter/hosts.ts';
 import { hostStore } from '../chapter/store-host.ts';
@@ -11,7 +12,6 @@ import {
   installDebianClusters,
   lostCommits,
   makeDatabaseHosts,
-  twoPrimariesMs,
 } from '../postgres/database-hosts.ts';
 import { lyon, paris, ringFileOn, wipe } from './ring-file.ts';
 
@@ -77,6 +77,6 @@ describeWith([...labNeeds, 'postgresql', 's3-store'], 'the example with PostgreS
     ]);
     await hosts.say(paris, 'geo move db paris');
     await hosts.nextCommit(paris);
-    expect([await lostCommits(hosts, paris), twoPrimariesMs(hosts.writes())]).toEqual([[], 0]);
+    expect([await lostCommits(hosts, paris), twoWritersMs(hosts.writes())]).toEqual([[], 0]);
   });
 });

@@ -1,6 +1,6 @@
 /** Generates the edits that people make to a ring file with MariaDB, its volume, and some side resources. */
 import { stringify } from 'yaml';
-import type { Random } from '../../../core/base/random.ts';
+import { seededRandom, type Random } from '../../../core/base/random.ts';
 
 interface Named {
   name: string;
@@ -102,15 +102,6 @@ export const fileText = (tickets: Tickets): string =>
 export const pick = <T>(random: Random, items: readonly T[]): T =>
   items[Math.floor(random.next() * items.length)] as T;
 
-/** Draws like from a deck of cards, so that every item occurs before any is repeated. */
-export function deckOf<T>(random: Random, items: readonly T[]): () => T {
-  const left: T[] = [];
-  return () => {
-    if (left.length === 0) left.push(...items);
-    return left.splice(Math.floor(random.next() * left.length), 1)[0] as T;
-  };
-}
-
 /** The stop timeouts of more side resources would not fit into the failover time. */
 const SIDES_MAX = 4;
 
@@ -170,27 +161,23 @@ function changesWith(random: Random): Readonly<Record<string, Change>> {
 
 const partsOf = (tickets: Tickets): Named[] => tickets.flatMap((one) => [one, ...one.resources]);
 
-/** Each edit continues from the one before. A `was` stays in the file for some edits, as it would in Git. */
-export function editsFrom(random: Random): () => Edit {
+export const kindsOfEdits = Object.keys(changesWith(seededRandom(0)));
+
+/** Makes these changes at once. A `was` stays in the file for some edits, as it would in Git. */
+export function editorWith(random: Random): (current: Tickets, kinds: readonly string[]) => Edit {
   const changes = changesWith(random);
-  const kinds = Object.keys(changes);
-  const draw = deckOf(random, [...kinds, 'add', 'reorder', ...Array<null>(6).fill(null)]);
-  let current = firstTickets;
-  return () => {
+  return (current, kinds) => {
     const tickets = structuredClone(current);
     for (const part of partsOf(tickets)) {
       part.applied = part.name;
       if (random.next() < 0.3) delete part.was;
     }
-    const done: string[] = [];
-    while (done.length === 0) {
-      const drawn = draw();
-      for (const kind of drawn === null ? [1, 2, 3].map(() => pick(random, kinds)) : [drawn])
-        if (changes[kind]?.(tickets) === true) done.push(kind);
-    }
+    // A file allows at least one of the last two.
+    const done = kinds.flatMap(
+      (kind) => [kind, 'add', 'remove'].find((one) => changes[one](tickets)) ?? [],
+    );
     const kept = new Set(partsOf(tickets).flatMap(({ name, was }) => [name, was]));
     const needsPrune = partsOf(current).some(({ name }) => !kept.has(name));
-    current = tickets;
     return { kinds: done, tickets, needsPrune };
   };
 }

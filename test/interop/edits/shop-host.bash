@@ -20,7 +20,7 @@ END
 program() { { echo '#!/bin/bash' && cat; } >"$1" && chmod 755 "$1"; }
 
 program /usr/local/bin/note <<'END'
-echo "$(date +%T.%3N) $HOSTNAME $*" >>/run/lab/ledger
+echo "$(date +%T.%3N) $HOSTNAME $*" >>/run/lab/notes
 END
 
 program /usr/local/bin/watched-mariadbd <<'END'
@@ -56,16 +56,4 @@ case $1 in
     ;;
 esac
 exec /usr/local/bin/Filesystem "$@"
-END
-
-# Commits to the server at one address. The server answers with each id after its commit.
-program /usr/local/bin/write-orders <<'END'
-while ((SECONDS < 7200)); do
-  first=${EPOCHREALTIME/./}
-  {
-    echo 'create database if not exists shop; create table if not exists shop.orders (id bigint primary key);'
-    for ((id = first; id < first + 40; id++)); do echo "insert into shop.orders values ($id); select $id; do sleep(0.05);"; done
-  } | timeout 5 mariadb --no-defaults --host "$1" --connect-timeout 2 --skip-column-names --unbuffered \
-    >>/run/lab/acknowledged 2>/dev/null || sleep 0.5
-done
 END

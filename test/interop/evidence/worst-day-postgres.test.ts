@@ -1,5 +1,6 @@
 /** The last site runs a database without a quorum (R22). */
 import { expect, onTestFinished } from 'vitest';
+import { twoWritersMs } from '../../lab/writes.ts';
 import { outcomeOf, untilReported } from '../../lab/until.ts';
 import { testWith } from '../../support/requirements.ts';
 import { arbitrator, hostNames, labNeeds, one, sites, two } from '../chapter/hosts.ts';
@@ -8,7 +9,6 @@ import {
   installDebianClusters,
   lostCommits,
   makeDatabaseHosts,
-  twoPrimariesMs,
 } from '../postgres/database-hosts.ts';
 import { setUpWithWitness } from '../postgres/witness-setup.ts';
 import { ALONE, serveAlone } from './last-site.ts';
@@ -49,7 +49,7 @@ testWith(
     await hosts.say(one, 'cd /var/lib/postgresql/* && mv main elsewhere');
     await hosts.nextCommit(two);
     expect(await outcomeOf(hosts, one, 'pgrep -r RSD -x postgres')).toMatchObject({ code: 1 });
-    expect(twoPrimariesMs(hosts.writes())).toBe(0);
+    expect(twoWritersMs(hosts.writes())).toBe(0);
   },
 );
 

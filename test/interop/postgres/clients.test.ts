@@ -5,20 +5,19 @@ import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { clientsPage } from '../chapter/typed-pages.ts';
 import {
-  PATIENCE,
   addresses,
-  installDebianClusters,
   lostCommits,
   makeDatabaseHosts,
-  setUpRing,
+  needs,
+  PATIENCE,
+  setUpDatabase,
   sites,
   untilStatus,
   type DatabaseHosts,
   type Site,
 } from './database-hosts.ts';
+import { typeLines, KILL_SERVER } from './stage.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'clients'] as const;
-const STORY = { timeout: 300_000 };
 const [one, two] = sites;
 const block = (kind: string): string =>
   new RegExp(`^\`\`\`${kind}\\n([^]*?)^\`\`\`$`, 'm').exec(
@@ -31,16 +30,9 @@ const ZONE = `$TTL 60
 ns A ${addresses.client}
 `;
 
-describeWith(needs, 'clients of a database', () => {
+describeWith([...needs, 'clients'], 'clients of a database', () => {
   let hosts: DatabaseHosts;
   const [checks = [], libpq = [], dns = []] = clientsPage;
-  const type = async (lines: typeof checks): Promise<string> => {
-    let said = '';
-    expect(lines).not.toEqual([]);
-    for (const { host, command } of lines)
-      said = await hosts.say(host, command.replaceAll('sudo ', ''));
-    return said;
-  };
   const check = (site: Site, path: string): Promise<string> =>
     hosts.say(
       'client',
@@ -49,7 +41,7 @@ describeWith(needs, 'clients of a database', () => {
 
   async function expectClientsAt(site: Site): Promise<void> {
     const ways = {
-      libpq: () => type(libpq),
+      libpq: () => typeLines(hosts, libpq),
       HAProxy: () =>
         hosts.say(
           'client',
@@ -67,10 +59,7 @@ describeWith(needs, 'clients of a database', () => {
 
   beforeAll(async () => {
     hosts = await makeDatabaseHosts();
-    await installDebianClusters(hosts);
-    await setUpRing(hosts, 'expire=30 renewal-freq=5 timeout=1 retries=3');
-    await hosts.say(one, 'geo postgres primary db');
-    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await setUpDatabase(hosts);
     const key = await hosts.say('client', 'tsig-keygen db');
     for (const site of sites) await hosts.say(site, 'cat >/etc/booth/db.key', key);
     const options =
@@ -87,11 +76,11 @@ describeWith(needs, 'clients of a database', () => {
       block('haproxy'),
     );
     await hosts.startWriter();
-  }, STORY.timeout);
-  afterAll(() => hosts.dispose(), STORY.timeout);
+  });
+  afterAll(() => hosts.dispose());
 
-  test('the plain port serves the three checks, and nothing else', STORY, async () => {
-    await type(checks);
+  test('the plain port serves the three checks, and nothing else', async () => {
+    await typeLines(hosts, checks);
     await untilStatus(hosts, one, /^db up at cluster1-node1.*in sync/);
     const paths = [
       '/tickets/db/held-here',
@@ -114,15 +103,15 @@ describeWith(needs, 'clients of a database', () => {
     );
   });
 
-  test('all recipes follow a move', STORY, async () => {
-    await type(dns);
+  test('all recipes follow a move', async () => {
+    await typeLines(hosts, dns);
     await expectClientsAt(one);
     await untilStatus(hosts, one, /in sync/);
     await hosts.say(one, `geo move db ${two}`);
     await expectClientsAt(two);
   });
 
-  test('a resource without a ticket gets a hint if another site ties it', STORY, async () => {
+  test('a resource without a ticket gets a hint if another site ties it', async () => {
     await hosts.say(
       one,
       'geo resource create extra ocf:geobooth:dummy op stop timeout=2s --ticket db',
@@ -133,12 +122,12 @@ describeWith(needs, 'clients of a database', () => {
     for (const site of sites) await hosts.say(site, 'geo resource delete extra');
   });
 
-  test('a server that cannot be restarted fails over, and no commit is lost', STORY, async () => {
+  test('a server that cannot be restarted fails over, and no commit is lost', async () => {
     await untilStatus(hosts, two, /^db up at cluster2-node1.*in sync/);
     await hosts.say(
       two,
       `echo 'shared_preload_libraries = missing' >>$(ls /etc/postgresql/*/main/postgresql.conf)
-kill -9 $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)`,
+${KILL_SERVER}`,
     );
     await expectClientsAt(one);
     await hosts.nextCommit(one);

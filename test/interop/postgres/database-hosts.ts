@@ -1,10 +1,12 @@
 // The hosts of the manual with PostgreSQL at both sites, and a client that records every acknowledged commit.
-import { existsSync, readFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { Lab } from '../../lab/lab.ts';
 import { buildRing, installUnits } from '../../lab/ring.ts';
+import { ledgerOf, writesInFile, type Ledger, type Write } from '../../lab/writes.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { chapterAddresses, hostNames, makeHosts } from '../chapter/hosts.ts';
+import { previewOfStatus } from './reported-ticket.ts';
 
 export const addresses = {
   ...chapterAddresses,
@@ -18,40 +20,53 @@ export const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 export type Site = (typeof sites)[number];
 export const otherThan = (site: Site): Site => (site === sites[0] ? sites[1] : sites[0]);
 
+export const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'nft',
+  'geobooth-build',
+  'postgresql',
+] as const;
+export const needsWithDisks = [...needs, 'loop-devices'] as const;
+
 export const TABLES = `create role app login; create table commits (id text primary key); create table probes (id text);
 grant all on commits, probes to app;`;
 export const CLIENT_LINE = `host postgres app ${addresses.client}/32 trust`;
 
-export interface Write {
-  readonly kind: string;
-  readonly address: string;
-  readonly id: string;
-  readonly timeline: number;
-  readonly startMs: number;
-  readonly endMs: number;
-}
+/** As in the manual, but with a lease that ends sooner. The holder still survives a stall of several seconds. */
+export const TIMING = 'expire=15 renewal-freq=5 timeout=1 retries=3';
+export const PATIENCE = { timeoutMs: 120_000, everyMs: 250 };
 
 export interface DatabaseHosts extends Lab<Name> {
-  sql(site: Name, text: string): Promise<string>;
+  /** Of the client that `startWriter` starts. */
+  readonly ledger: Ledger;
+  sql(site: string, text: string): Promise<string>;
   /** `servers`: the default is the two sites. */
   startWriter(servers?: readonly Name[]): Promise<void>;
   writes(): readonly Write[];
   /** Waits for a commit that begins after this call. */
-  nextCommit(site: Name): Promise<Write>;
+  nextCommit(site: string): Promise<Write>;
 }
 
-export const PATIENCE = { timeoutMs: 120_000, everyMs: 250 };
+interface ClientPlan {
+  readonly servers: readonly string[];
+  /** 6432 is the port of PgBouncer. */
+  readonly port?: number;
+  readonly connections?: number;
+  readonly everyMs?: number;
+  readonly file?: string;
+}
 
-/** An incomplete last line is left out. */
-export const writesIn = (ledger: string): Write[] =>
-  ledger
-    .split('\n')
-    .slice(0, -1)
-    .map((line) => {
-      const [kind = '', address = '', id = '', timeline = '', startMs, endMs] = line.split(' ');
-      const times = { startMs: Number(startMs), endMs: Number(endMs) };
-      return { kind, address, id, timeline: Number.parseInt(timeline, 16), ...times };
-    });
+/** Starts load-client.mjs on the host `client`. */
+export async function startClient(hosts: Lab<Name>, plan: ClientPlan) {
+  const { servers, port = 5432, connections = 1, everyMs = 50, file = randomUUID() } = plan;
+  const path = join(hosts.folderOf('client'), file);
+  const program = [process.execPath, resolve('test/interop/postgres/load-client.mjs')];
+  const line = [...program, port, connections, everyMs, ...servers].join(' ');
+  const pid = await hosts.say('client', `${line} >>${path} 2>/dev/null </dev/null & echo $!`);
+  return { ...ledgerOf(writesInFile(path)), stop: () => hosts.say('client', `kill ${pid}`) };
+}
 
 export const makeDatabaseHosts = async (...further: readonly Name[]): Promise<DatabaseHosts> =>
   withDatabaseTools(await makeHosts(addresses, [...hostNames, 'client', ...further]), hostNames);
@@ -69,35 +84,37 @@ export async function flushDisks(hosts: DatabaseHosts, names: readonly Name[]): 
 
 function withDatabaseTools(hosts: Lab<Name>, members: readonly Name[]): DatabaseHosts {
   installUnits(hosts, members);
-  const { say } = hosts;
-  const ledger = join(hosts.folderOf('client'), 'writes');
-  const writes = (): readonly Write[] =>
-    writesIn(existsSync(ledger) ? readFileSync(ledger, 'utf8') : '');
+  const file = 'writes';
+  const ledger = ledgerOf(writesInFile(join(hosts.folderOf('client'), file)));
   return {
     ...hosts,
+    ledger,
+    // Debian's own psql is a wrapper in Perl, which takes longer than the query.
     sql: (site, text) =>
-      say(
-        site,
-        'cd /; runuser -u postgres -- psql -XAtq -v ON_ERROR_STOP=1 -h /run/postgresql -p 5432',
+      hosts.say(
+        site as Name,
+        'cd /; set -- /usr/lib/postgresql/*/bin/psql; setpriv --reuid=postgres --regid=postgres --clear-groups $1 -XAtq -v ON_ERROR_STOP=1 -h /run/postgresql -p 5432',
         text,
       ),
-    startWriter: async (servers = sites) => {
-      const writer = resolve('test/interop/postgres/writer.mjs');
-      const targets = servers.map((site) => addresses[site]).join(' ');
-      await say(
-        'client',
-        `${process.execPath} ${writer} ${targets} >>${ledger} 2>/dev/null </dev/null &`,
-      );
-    },
-    writes,
-    nextCommit: (site) => {
-      const sinceMs = Date.now();
-      const isNext = ({ kind, address, startMs }: Write): boolean =>
-        kind === 'commit' && address === addresses[site] && startMs >= sinceMs;
-      return waitUntil(`a commit at ${site}`, () => writes().find(isNext), PATIENCE);
-    },
+    startWriter: async (servers = sites) =>
+      void (await startClient(hosts, { servers: servers.map((site) => addresses[site]), file })),
+    writes: ledger.writes,
+    nextCommit: (site) => ledger.nextCommit([addresses[site]]),
   };
 }
+
+/** Runs a script as the user postgres, with the programs of Debian's version or those in `bin`. */
+export const asPostgres = (
+  hosts: Lab<Name>,
+  host: Name,
+  script: string,
+  bin = '/usr/lib/postgresql/15/bin',
+): Promise<string> =>
+  hosts.say(
+    host,
+    `cd /; runuser -u postgres -- env PATH=${bin}:/usr/bin PGHOST=/run/postgresql bash -e`,
+    script,
+  );
 
 /** As after `apt install postgresql`, with the tables of the client at site 1. */
 export async function installDebianClusters(
@@ -135,43 +152,54 @@ export async function setUpRingOfSites(
   await buildRing(hosts, { sites: members, tickets: `db ${options}` });
 }
 
-/** Waits until the first line of `geo status` at that host matches, and returns all of it as one line. */
-export const untilStatus = (hosts: DatabaseHosts, host: Name, expected: RegExp): Promise<string> =>
-  waitUntil(
+/** Makes the server at the first site the primary, and copies it to the others. */
+export async function protectDatabase(
+  hosts: DatabaseHosts,
+  [first, ...others]: readonly Name[] = sites,
+  options = '',
+): Promise<void> {
+  await hosts.say(first, `geo postgres primary db ${options}`);
+  for (const site of others)
+    await hosts.say(site, `geo postgres standby db --replace-data ${options}`);
+}
+
+/** As in the manual: Debian's servers at two sites, and an arbitrator. */
+export async function setUpDatabase(hosts: DatabaseHosts, timing = TIMING): Promise<void> {
+  await Promise.all([installDebianClusters(hosts), setUpRing(hosts, timing)]);
+  await protectDatabase(hosts);
+}
+
+const STATUS_EVERY_MS = 3000;
+
+/**
+ * Waits until `geo status db` at that host matches, and returns all of it as one line.
+ * The command runs only every few seconds, unless the daemon's own answer matches sooner.
+ */
+export function untilStatus(hosts: Lab, host: string, expected: RegExp): Promise<string> {
+  let [text, ranMs] = ['', performance.now()];
+  return waitUntil(
     `the status at ${host} to match ${String(expected)}`,
     async () => {
-      const { stdout, stderr } = await hosts.run(host, 'geo status db');
-      const text = `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
-      if (expected.test(text)) return text;
+      const preview = await previewOfStatus(hosts, host);
+      if (expected.test(preview) || performance.now() > ranMs + STATUS_EVERY_MS) {
+        const { stdout, stderr } = await hosts.run(host, 'geo status db');
+        [text, ranMs] = [`${stdout}${stderr}`.replaceAll(/\s+/g, ' '), performance.now()];
+        if (expected.test(text)) return text;
+      }
       throw new Error(text);
     },
-    { ...PATIENCE, everyMs: 1000 },
+    { ...PATIENCE, everyMs: 500 },
   );
-
-/** How long an older timeline still accepted writes after a newer one had accepted its first. */
-export function twoPrimariesMs(writes: readonly Write[]): number {
-  let [newest, sinceMs, longestMs] = [0, 0, 0];
-  for (const { timeline, startMs, endMs } of writes.toSorted((a, b) => a.endMs - b.endMs)) {
-    if (timeline > newest) [newest, sinceMs] = [timeline, endMs];
-    else if (timeline < newest && startMs >= sinceMs)
-      longestMs = Math.max(longestMs, endMs - sinceMs, 1);
-  }
-  return longestMs;
 }
+
+/** Waits until that site says that it has the primary, and that a synchronous standby would take over. */
+export const untilInSync = (hosts: Lab, primary: string): Promise<string> =>
+  untilStatus(
+    hosts,
+    primary,
+    new RegExp(`^db up at ${primary}[^;]*; next: [^;(]+ \\(ready, in sync\\)`),
+  );
 
 /** The acknowledged commits that the server of this site does not have. */
-export async function lostCommits(hosts: DatabaseHosts, site: Name): Promise<readonly Write[]> {
-  const acknowledged = hosts.writes().filter(({ kind }) => kind === 'commit');
-  const stored = new Set((await hosts.sql(site, 'select id from commits')).split('\n'));
-  return acknowledged.filter(({ id }) => !stored.has(id));
-}
-
-/** The longest time between two acknowledged commits since then. */
-export function longestGapMs(writes: readonly Write[], sinceMs: number): number {
-  const ends = writes.filter(({ kind }) => kind === 'commit').map(({ endMs }) => endMs);
-  return ends.reduce(
-    (longestMs, endMs, index) =>
-      endMs < sinceMs ? longestMs : Math.max(longestMs, endMs - (ends[index - 1] ?? endMs)),
-    0,
-  );
-}
+export const lostCommits = (hosts: DatabaseHosts, site: string, ledger = hosts.ledger) =>
+  ledger.lost(() => hosts.sql(site, 'select id from commits'));

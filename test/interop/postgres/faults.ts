@@ -1,82 +1,89 @@
-// The faults that a database under a ticket must survive. Each ends with its repair, and returns the site that then has the primary.
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+// The faults that a database at two sites must survive. The gate plays each in one file, and the search plays any in each.
 import { expect } from 'vitest';
-import { waitUntil } from '../../support/wait-until.ts';
 import {
-  PATIENCE,
-  addresses,
-  otherThan,
+  arbitrators,
+  byCommand,
+  commitAt,
+  cut,
+  cutOff,
+  cutPort,
+  holder,
+  killedDaemon,
+  lasting,
+  limitedRate,
+  members,
+  move,
+  packetLoss,
+  powerCut,
+  repaired,
   sites,
-  untilStatus,
-  type DatabaseHosts,
-  type Site,
-} from './database-hosts.ts';
+  standby,
+  standbys,
+  inTurn,
+  type Role,
+} from '../../lab/faults.ts';
+import type { Trial, Trials } from '../../lab/ordeal.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { PATIENCE, type DatabaseHosts, type Name } from './database-hosts.ts';
+import {
+  KILL_SERVER,
+  killedKeeper,
+  observer,
+  refusal,
+  statusAt,
+  type DatabaseStage,
+  type DatabaseStep,
+} from './stage.ts';
 
-export type Fault = (hosts: DatabaseHosts, primary: Site) => Promise<Site>;
-
-const ARBITRATOR = 'arbitrator-node';
-
-/** In a ring with a witness, the third host runs the store and no daemon. */
-const observerOr = (hosts: DatabaseHosts, site: Site) =>
-  existsSync(join(hosts.folderOf(ARBITRATOR), 'store')) ? site : ARBITRATOR;
-
-const drop = (hosts: DatabaseHosts, site: Site, match: string) =>
-  hosts.say(
-    site,
-    'nft -f -',
-    `add table ip lab
-add chain ip lab input { type filter hook input priority 0 ; }
-add rule ip lab input ${match} drop\n`,
-  );
-const heal = (hosts: DatabaseHosts, site: Site) => hosts.say(site, 'nft delete table ip lab');
+type DatabaseTrial = Trial<DatabaseStage>;
 
 /** The ring keeps working. */
-async function breakReplication(hosts: DatabaseHosts, primary: Site): Promise<void> {
-  const standby = otherThan(primary);
-  await drop(hosts, standby, 'tcp sport 5432');
-  await untilStatus(hosts, primary, new RegExp(`UNPROTECTED: ${standby} is \\d+ \\w+ behind`));
-  await hosts.nextCommit(primary);
-}
+const brokenReplication = inTurn<DatabaseStage>(
+  cutPort(holder, 5432, standby),
+  statusAt(holder, /UNPROTECTED: STANDBY is \d+ \w+ behind/),
+  commitAt(holder),
+);
 
-const holderAt = async (hosts: DatabaseHosts): Promise<Site> => {
-  const status = await untilStatus(hosts, observerOr(hosts, sites[0]), /^db up at /);
-  return sites.find((site) => status.startsWith(`db up at ${site}`)) ?? sites[0];
-};
-
-const rebootBoth =
-  (isPrimaryFirst: boolean): Fault =>
-  async (hosts, primary) => {
-    await Promise.all(sites.map((site) => hosts.cutPower(site)));
-    const first = isPrimaryFirst ? primary : otherThan(primary);
-    await hosts.restorePower(first);
-    // The primary may have marked the standby in the moment between the two cuts.
-    await untilStatus(
-      hosts,
-      first,
-      isPrimaryFirst ? /^db up at/ : /^db up at|no failover, because/,
-    );
-    await hosts.restorePower(otherThan(first));
-    return holderAt(hosts);
+/** Runs the script at the primary, and waits until its server commits on a new timeline. */
+const crash =
+  (line: string, input?: string): DatabaseStep =>
+  async ({ lab, holder: primary }) => {
+    const { timeline } = await lab.nextCommit(primary);
+    await lab.run(primary, line, input);
+    const hasRestarted = async () => (await lab.nextCommit(primary)).timeline > timeline;
+    await waitUntil('a restart', hasRestarted, PATIENCE);
   };
+
+const CRASH_IN_BATCH = `create table if not exists batch (); begin;
+${'savepoint s; insert into batch default values;'.repeat(100)}
+\\! psql -c checkpoint && ${KILL_SERVER}
+select pg_sleep(5);\n`;
+
+/** The others return with the repair. */
+const rebootOfBoth = (first: Role, meanwhile: RegExp): DatabaseTrial => ({
+  steps: [
+    powerCut(sites),
+    (stage) => stage.lab.restorePower(first(stage)[0] as Name),
+    statusAt(first, meanwhile),
+  ],
+});
 
 /** `until`: a script that returns at the moment for the power cut. */
-const cutTargetOfMove =
-  (until: string): Fault =>
-  async (hosts, primary) => {
-    const target = otherThan(primary);
-    // The former primary must not hear of the new timeline.
-    await drop(hosts, primary, 'tcp sport 5432');
-    await Promise.all([
-      hosts.say(target, 'cd /var/lib/postgresql/*/main && timeout 60 bash', until),
-      hosts.say(primary, `geo move db ${target} >/dev/null 2>&1 &`),
-    ]);
-    await hosts.cutPower(target);
-    await heal(hosts, primary);
-    await untilStatus(hosts, primary, new RegExp(`^db up at ${primary}|no failover, because`));
-    await hosts.restorePower(target);
-    return holderAt(hosts);
-  };
+const cutTargetOfMove = (until: string): DatabaseTrial => ({
+  steps: [
+    repaired<DatabaseStage>(
+      // The former primary must not hear of the new timeline.
+      cutPort(standby, 5432, holder),
+      ({ lab, holder: primary, standby: target }) =>
+        Promise.all([
+          lab.say(target, 'cd /var/lib/postgresql/*/main && timeout 60 bash', until),
+          lab.say(primary, `geo move db ${target} >/dev/null 2>&1 &`),
+        ]).then(() => lab.cutPower(target)),
+    ),
+    statusAt(holder, /^db up at HOLDER|no failover, because/),
+    ({ lab, standby: target }) => lab.restorePower(target),
+  ],
+});
 
 /**
  * Freezes the server between the history file of its new timeline and the first record, which follows within milliseconds.
@@ -88,120 +95,110 @@ for segment in pg_wal/????????????????????????; do :; done
 until [ -e "\${segment:0:15}.history" ]; do :; done
 kill -STOP "$startup" || true`;
 
-export const faults: Readonly<Record<string, Fault>> = {
-  'a planned move': async (hosts, primary) => {
-    await hosts.say(primary, `geo move db ${otherThan(primary)}`);
-    return otherThan(primary);
-  },
-  'a power cut': async (hosts, primary) => {
-    await hosts.cutPower(primary);
-    await hosts.nextCommit(otherThan(primary));
-    await hosts.restorePower(primary);
-    return otherThan(primary);
-  },
-  'the holder is cut off while clients still reach it': async (hosts, primary) => {
-    await drop(
-      hosts,
+/** The bulk load takes ten seconds to cross this link. */
+const [SLOW_BITS_PER_SECOND, BULK_BYTES] = [16e6, 20e6];
+
+const lagsBy = async (hosts: DatabaseHosts, primary: Name, bytes: number): Promise<boolean> =>
+  (await hosts.sql(
+    primary,
+    `select max(pg_current_wal_flush_lsn() - flush_lsn) > ${bytes} from pg_stat_replication`,
+  )) === 't';
+
+/** A bulk load over a slow link leaves these standbys without megabytes of WAL, while they stay connected. */
+export const replicationLag = (who: Role<DatabaseStage>): DatabaseStep =>
+  inTurn<DatabaseStage>(limitedRate(holder, who, SLOW_BITS_PER_SECOND), async (stage) => {
+    const { lab, holder: primary } = stage;
+    await lab.sql(
       primary,
-      `ip saddr { ${addresses[otherThan(primary)]}, ${addresses[ARBITRATOR]} }`,
+      `set synchronous_commit = local; drop table if exists bulk;
+      create table bulk as select repeat('x', 1000) from generate_series(1, ${BULK_BYTES / 1000})`,
     );
-    await hosts.nextCommit(otherThan(primary));
-    await heal(hosts, primary);
-    return otherThan(primary);
+    await waitUntil('a lag', () => lagsBy(lab, primary, BULK_BYTES / 4), PATIENCE);
+  });
+
+export const faults = {
+  'a planned move': { steps: [move()], endsAt: standby },
+  'a move that the arbitrator runs': {
+    steps: [byCommand(observer, 'geo move db')],
+    endsAt: standby,
   },
-  'the standby is lost, and returns': async (hosts, primary) => {
-    await hosts.cutPower(otherThan(primary));
-    await hosts.nextCommit(primary);
-    await untilStatus(hosts, observerOr(hosts, primary), /UNPROTECTED: \S+ is .*behind/);
-    await hosts.restorePower(otherThan(primary));
-    return primary;
+  'a power cut': { steps: [powerCut(holder), commitAt(standby)], endsAt: standby },
+  'the holder is cut off while clients still reach it': {
+    steps: [cutOff(holder), commitAt(standby)],
+    endsAt: standby,
   },
-  'replication is broken, then a move': async (hosts, primary) => {
-    await breakReplication(hosts, primary);
-    for (const force of ['', '--force']) {
-      const { code, stderr } = await hosts.run(
-        primary,
-        `geo move db ${otherThan(primary)} ${force}`,
-      );
-      expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(
-        /behind, so a move would lose acknowledged writes/,
-      );
-      expect(code).toBe(1);
-    }
-    await heal(hosts, otherThan(primary));
-    return primary;
+  'the standby is lost, and returns': {
+    steps: [
+      powerCut(standby),
+      commitAt(holder),
+      statusAt(observer, /UNPROTECTED: \S+ is .*behind/),
+    ],
+    endsAt: holder,
   },
-  'replication is broken, then a power cut': async (hosts, primary) => {
-    const standby = otherThan(primary);
-    await breakReplication(hosts, primary);
-    await hosts.cutPower(primary);
-    await untilStatus(
-      hosts,
-      standby,
-      new RegExp(
-        `(?:no site holds it|no holder is known)[^;]*; no failover, because ${standby} is behind`,
+  'the link between the sites is cut': {
+    steps: [cut(holder, standby), statusAt(observer, /behind/), commitAt(holder)],
+    endsAt: holder,
+  },
+  'the arbitrator reboots': { steps: [powerCut(arbitrators), commitAt(holder)], endsAt: holder },
+  'a twentieth of the packets is lost': { steps: [lasting(10_000, packetLoss(members, 5))] },
+  'the daemon of the holder is killed': { steps: [killedDaemon(holder)] },
+  'replication is broken, then a move': {
+    steps: [
+      brokenReplication,
+      async ({ lab, holder: primary, standby: target }) => {
+        for (const force of ['', '--force'])
+          expect(await refusal(lab, primary, `geo move db ${target} ${force}`)).toContain(
+            'behind, so a move would lose acknowledged writes',
+          );
+      },
+    ],
+    endsAt: holder,
+  },
+  'replication is broken, then a power cut': {
+    steps: [
+      brokenReplication,
+      powerCut(holder),
+      statusAt(
+        standby,
+        /(?:no site holds it|no holder is known)[^;]*; no failover, because STANDBY is behind/,
       ),
-    );
-    const { code, stderr } = await hosts.run(standby, 'geo grant db -w');
-    expect(stderr.replaceAll(/\s+/g, ' ')).toContain('the copy of the data at that site is behind');
-    expect(code).toBe(1);
-    await heal(hosts, standby);
-    await hosts.restorePower(primary);
-    return primary;
+      async ({ lab, standby: site }) =>
+        expect(await refusal(lab, site, 'geo grant db -w')).toContain(
+          'the copy of the data at that site is behind',
+        ),
+    ],
+    endsAt: holder,
   },
-  'kill -9 of postgres': async (hosts, primary) => {
-    const { timeline } = await hosts.nextCommit(primary);
-    await hosts.say(primary, 'kill -9 $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)');
-    await waitUntil(
-      'a restart',
-      async () => (await hosts.nextCommit(primary)).timeline > timeline,
-      PATIENCE,
-    );
-    return primary;
+  'the standby lags on a slow link, then a move': {
+    steps: [replicationLag(standbys), move()],
+    endsAt: standby,
   },
-  'postgres crashes during a transaction with many subtransactions': async (hosts, primary) => {
-    const { timeline } = await hosts.nextCommit(primary);
-    const savepoints = 'savepoint s; insert into batch default values;'.repeat(100);
-    const crash =
-      '\\! psql -c checkpoint && kill -9 $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)';
-    const script = `create table if not exists batch (); begin; ${savepoints}\n${crash}\nselect pg_sleep(5);\n`;
-    await hosts.run(primary, 'cd /; runuser -u postgres -- psql -q', script);
-    await waitUntil(
-      'a restart',
-      async () => (await hosts.nextCommit(primary)).timeline > timeline,
-      PATIENCE,
-    );
-    return primary;
+  // The primary may have marked the standby by then.
+  'the standby lags on a slow link, then a power cut': {
+    steps: [
+      replicationLag(standbys),
+      powerCut(holder),
+      statusAt(standby, /^db up at STANDBY|no failover, because STANDBY is behind/),
+    ],
   },
-  'both sites reboot, the primary first': rebootBoth(true),
-  'both sites reboot, the standby first': rebootBoth(false),
+  'the server is killed': { steps: [crash(KILL_SERVER)], endsAt: holder },
+  'the server crashes during a transaction with many subtransactions': {
+    steps: [crash('cd /; runuser -u postgres -- psql -q', CRASH_IN_BATCH)],
+    endsAt: holder,
+  },
+  'the keeper is killed, and then the standby server': {
+    steps: [killedKeeper(holder), byCommand(standby, KILL_SERVER)],
+    endsAt: holder,
+  },
+  'both sites reboot, the primary first': rebootOfBoth(holder, /^db up at/),
+  // The primary may have marked the standby in the moment between the two cuts.
+  'both sites reboot, the standby first': rebootOfBoth(standby, /^db up at|no failover, because/),
   'the target of a move loses its power during its promotion': cutTargetOfMove(BEFORE_FIRST_RECORD),
   'the target of a move loses its power just after its promotion': cutTargetOfMove(
     'until runuser -u postgres -- psql -Atc "select pg_is_in_recovery()" | grep -qx f; do :; done',
   ),
-};
+} satisfies Trials<DatabaseStage>;
 
-/** Only for the random sequence. */
-export const furtherFaults: Readonly<Record<string, Fault>> = {
-  'the arbitrator reboots': async (hosts, primary) => {
-    await hosts.cutPower(ARBITRATOR);
-    await hosts.nextCommit(primary);
-    await hosts.restorePower(ARBITRATOR);
-    return primary;
-  },
-  'the link between the sites is cut': async (hosts, primary) => {
-    await drop(hosts, primary, `ip saddr ${addresses[otherThan(primary)]}`);
-    await untilStatus(hosts, observerOr(hosts, primary), /behind/);
-    await hosts.nextCommit(primary);
-    await heal(hosts, primary);
-    return primary;
-  },
-  'the keeper is killed, and then the standby server': async (hosts, primary) => {
-    await hosts.say(primary, 'kill -9 $(cat /run/resource-agents/geobooth-postgres-*.keeper)');
-    await hosts.say(
-      otherThan(primary),
-      'kill -9 $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)',
-    );
-    return primary;
-  },
-};
+/** These trials of a table, in this order. */
+export const chosen = <T, Key extends string>(all: Record<Key, T>, ...names: NoInfer<Key>[]) =>
+  Object.fromEntries(names.map((name) => [name, all[name]]));

@@ -7,20 +7,22 @@ import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostsSection } from '../chapter/typed-pages.ts';
 import {
+  asPostgres,
   installDebianClusters,
   makeDatabaseHosts,
+  needs,
   PATIENCE,
   setUpRing,
   sites,
+  TIMING,
+  untilInSync,
   untilStatus,
   type DatabaseHosts,
   type Site,
 } from './database-hosts.ts';
+import { typeLines } from './stage.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql'] as const;
-const LONG = { timeout: 400_000 };
 const [one, two] = sites;
-const TIMING = 'expire=20 renewal-freq=5 timeout=1 retries=3';
 
 /** A locale that has the version of the C library, unlike C.UTF-8. */
 const ADD_LOCALE = 'cp -a /usr/lib/locale/C.utf8 /usr/lib/locale/xx_XX.utf8';
@@ -35,13 +37,6 @@ create text search dictionary plain (template = simple, stopwords = danish);
 insert into names values ('a', 'a');`;
 
 let hosts: DatabaseHosts;
-
-const ready = (holder: Site) =>
-  untilStatus(
-    hosts,
-    holder,
-    new RegExp(`^db up at ${holder}[^;]*; next: \\S+ \\(ready, in sync\\)`),
-  );
 
 async function findings(at: Site = one): Promise<string[]> {
   const { stdout } = await hosts.run(at, 'geo postgres status db --json');
@@ -63,15 +58,6 @@ const untilFindings = (patterns: RegExp[], at: Site = one) =>
     },
     { ...PATIENCE, everyMs: 1000 },
   );
-
-async function type(lines: ReturnType<typeof hostsSection>, id = ''): Promise<void> {
-  expect(lines).not.toEqual([]);
-  for (const { host, command } of lines)
-    await hosts.say(
-      host,
-      `cd /; ${command.replace('sudo -u postgres', 'runuser -u postgres --').replace('sudo ', '').replace(' ID', ` ${id}`)}`,
-    );
-}
 
 describeWith(needs, "hosts with Debian's PostgreSQL", () => {
   let [etc, lib, share] = ['', '', ''];
@@ -102,11 +88,11 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
     await setUpRing(hosts, TIMING);
     await hosts.say(one, 'geo postgres primary db');
     expect(await hosts.say(two, 'geo postgres standby db --replace-data')).not.toMatch(/Warning/);
-    await ready(one);
-  }, LONG.timeout);
+    await untilInSync(hosts, one);
+  });
   afterAll(() => hosts.dispose());
 
-  test('equal hosts have no finding, and the server keeps its environment', LONG, async () => {
+  test('equal hosts have no finding, and the server keeps its environment', async () => {
     await untilFindings([]);
     const shown = await hosts.say(
       one,
@@ -117,7 +103,7 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
     expect(shown).toMatch(/Max open files +777 +888/);
   });
 
-  test('each missing thing is named, until it is back', LONG, async () => {
+  test('each missing thing is named, until it is back', async () => {
     const files = `${lib}/pg_trgm.so ${share}/tsearch_data/danish.stop ${etc}/environment /var/lib/postgresql/*/main.geobooth/pgpass`;
     await hosts.say(
       two,
@@ -136,7 +122,7 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
     await untilFindings([]);
   });
 
-  test('a move notices a new extension, and an operator can accept that', LONG, async () => {
+  test('a move notices a new extension, and an operator can accept that', async () => {
     await hosts.say(two, `rm ${lib}/ltree.so`);
     await hosts.sql(one, 'create extension ltree');
     const { code, stderr } = await hosts.run(one, `geo move db ${two}`);
@@ -146,15 +132,16 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
     expect((await hosts.run(two, 'geo postgres accept db 00000000')).code).toBe(1);
     await untilFindings([/ltree/]);
     const lines = hostsSection('Accept a difference');
-    await type(lines.slice(0, 2), id);
-    await ready(one);
-    await type(lines.slice(2), id);
+    const withId = (command: string) => command.replace(' ID', ` ${id}`);
+    await typeLines(hosts, lines.slice(0, 2), withId);
+    await untilInSync(hosts, one);
+    await typeLines(hosts, lines.slice(2), withId);
     await untilFindings([/ltree/]);
     await hosts.sql(one, 'drop extension ltree');
     await untilFindings([]);
   });
 
-  test("geobooth's access is put back, or can be repaired", LONG, async () => {
+  test("geobooth's access is put back, or can be repaired", async () => {
     for (const site of sites) await hosts.say(site, `sed -i /geobooth/d ${etc}/pg_hba.conf`);
     await hosts.sql(one, "alter role geobooth password 'another'");
     await untilFindings([/role geobooth has another password/]);
@@ -168,27 +155,27 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
       );
   });
 
-  test('a release changes nothing if the server would not start', LONG, async () => {
+  test('a release changes nothing if the server would not start', async () => {
     await hosts.say(two, `echo 'host all @absent all trust' >>${etc}/pg_hba.conf`);
     const { code, stderr } = await hosts.run(two, 'geo postgres release db');
     expect([code, stderr]).toEqual([1, expect.stringContaining('would not start')]);
     await untilFindings([/^database-misconfigured.*absent/]);
     await hosts.say(two, `sed -i /@absent/d ${etc}/pg_hba.conf`);
-    await ready(one);
+    await untilInSync(hosts, one);
   });
 
-  test('the runbook moves the database to a newer operating system', LONG, async () => {
+  test('the runbook moves the database to a newer operating system', async () => {
     await reboot(two, `${ADD_LOCALE}; ${UPGRADE}`);
     await untilFindings([/xx_XX.*has version 2\.99/]);
     expect((await hosts.run(one, `geo move db ${two}`)).code).toBe(1);
     const lines = hostsSection('Move to a newer operating system');
-    await type(lines.slice(0, 1));
+    await typeLines(hosts, lines.slice(0, 1));
     await untilFindings([/indexes in shop were built with/, /was written with 2\.99/]);
-    await type(lines.slice(1));
+    await typeLines(hosts, lines.slice(1));
     await untilFindings([/was written with 2\.99/]);
   });
 
-  test('a failover to another collation needs force, also after a reboot', LONG, async () => {
+  test('a failover to another collation needs force, also after a reboot', async () => {
     await untilStatus(hosts, two, /^db up at cluster2(?!.*behind)/);
     await hosts.cutPower(two);
     await reboot(one, ADD_LOCALE);
@@ -200,13 +187,13 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
     expect(await hosts.sql(one, 'select pg_is_in_recovery()')).toBe('f');
   });
 
-  test('the recovery of a backup has the environment of the server', LONG, async () => {
-    const asPostgres = (script: string) =>
+  test('the recovery of a backup has the environment of the server', async () => {
+    const inVersionFolder = (script: string) =>
       hosts.say(one, 'cd /var/lib/postgresql/[0-9]*; runuser -u postgres -- bash -e', script);
-    await asPostgres('pg_basebackup -D backup -c fast -X none -N');
+    await inVersionFolder('pg_basebackup -D backup -c fast -X none -N');
     await hosts.sql(one, 'create table later as select 7');
     await hosts.say(one, 'geo resource disable postgres-db-clone --wait');
-    await asPostgres(`rm -r main; mv backup main; touch main/recovery.signal
+    await inVersionFolder(`rm -r main; mv backup main; touch main/recovery.signal
       echo "restore_command = 'cp \\$ARCHIVE/%f %p'" >>main/postgresql.auto.conf`);
     await hosts.say(one, 'geo postgres primary db --restored');
     expect(await hosts.sql(one, 'table later')).toBe('7');
@@ -215,12 +202,6 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
 
 describeWith([...needs, 'other-postgresql'], 'hosts with another version and a unit', () => {
   const DATA = '/var/lib/postgresql/data';
-  const asPostgres = (site: Site, script: string) =>
-    hosts.say(
-      site,
-      `cd /; runuser -u postgres -- env PATH=${otherPostgres}:/usr/bin bash -e`,
-      script,
-    );
   const geo = (site: Site, line: string) =>
     hosts.say(site, `PATH=${otherPostgres}:$PATH geo postgres ${line} --pgdata ${DATA}`);
 
@@ -235,28 +216,30 @@ describeWith([...needs, 'other-postgresql'], 'hosts with another version and a u
       );
     }
     await asPostgres(
+      hosts,
       one,
       `initdb -N -E UTF8 --locale C.UTF-8 -D ${DATA}; echo "unix_socket_directories = '/run/postgresql'" >>${DATA}/postgresql.conf
       pg_ctl start -D ${DATA} -l /var/log/postgresql/own.log -o '-c work_mem=9MB'`,
+      otherPostgres,
     );
     await hosts.sql(one, `create table plain (name text primary key);\n${DATABASES}`);
     await setUpRing(hosts, TIMING);
-  }, LONG.timeout);
+  });
   afterAll(() => hosts.dispose());
 
-  test('the setup loses nothing, and equal hosts have no finding', LONG, async () => {
+  test('the setup loses nothing, and equal hosts have no finding', async () => {
     await expect(geo(one, 'primary db')).rejects.toThrow(/command line.*work_mem/);
     await hosts.sql(one, "alter system set work_mem = '9MB'");
     await geo(one, 'primary db');
     expect(await geo(two, 'standby db')).not.toMatch(/Warning/);
-    await ready(one);
+    await untilInSync(hosts, one);
     await untilFindings([]);
     expect(await hosts.say(two, `cat /proc/$(head -n 1 ${DATA}/postmaster.pid)/environ`)).toContain(
       'WORDS=two words\0',
     );
   });
 
-  test('a broken library and a missing locale are named', LONG, async () => {
+  test('a broken library and a missing locale are named', async () => {
     await hosts.say(
       two,
       `mount --bind /etc/hostname $(find ${dirname(otherPostgres)}/lib -name pg_trgm.so); rm -r /usr/lib/locale/xx_XX.utf8`,

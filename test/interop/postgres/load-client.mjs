@@ -1,41 +1,37 @@
-// Commits 200 rows a second over eight connections, at whichever of the given servers accepts writes.
-// Arguments: the port and the addresses. Lines: KIND ADDRESS ID TIMELINE START-MS END-MS
+// Commits at whichever of the given servers accept writes, and prints a line for the ledger of test/lab/writes.ts for each commit.
+// Arguments: the port, the number of connections, the milliseconds between the commits of each, and the addresses.
+import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import pg from 'pg';
 
 const LIFE_MS = 7_200_000;
-const [CONNECTIONS, EVERY_MS] = [8, 40];
-const [port, ...hosts] = process.argv.slice(2);
-/** A single address is that of a pooler, which may hold a client for any time. */
-const isPooled = hosts.length === 1;
-const writable = new Set(isPooled ? hosts : []);
-let count = 0;
+const TIMELINE = 'left(pg_walfile_name(pg_current_wal_lsn()), 8) as timeline';
+const [port, connections, everyMs] = process.argv.slice(2, 5).map(Number);
+const hosts = process.argv.slice(5);
+/** A pooler finds the primary itself, and refuses the options of a probe. */
+const isPooled = port !== 5432;
+/** A client with no other address waits for as long as its pooler holds it. */
+const limits =
+  isPooled && hosts.length === 1 ? {} : { connectionTimeoutMillis: 1000, query_timeout: 10_000 };
+const writable = new Set();
 
 async function insert(client, kind, host) {
-  const startMs = Date.now();
-  const id = `${startMs}-${(count += 1)}`;
+  const [id, startMs] = [randomUUID(), Date.now()];
   const { rows } = await client.query(
-    `insert into ${kind}s values ('${id}') returning left(pg_walfile_name(pg_current_wal_lsn()), 8) as timeline`,
+    `insert into ${kind}s values ('${id}') returning ${TIMELINE}`,
   );
   console.log(kind, host, id, rows[0].timeline, startMs, Date.now());
 }
 
 async function repeat(host, options, isWanted, work) {
   while (performance.now() < LIFE_MS) {
-    await pause(10 + Math.random() * EVERY_MS);
+    await pause(10 + Math.random() * everyMs);
     if (!isWanted()) continue;
-    const limits = isPooled ? {} : { connectionTimeoutMillis: 1000, query_timeout: 10_000 };
-    const client = new pg.Client({
-      host,
-      port,
-      user: 'app',
-      database: 'postgres',
-      options,
-      ...limits,
-    });
+    const login = { host, port, user: 'app', database: 'postgres', options };
+    const client = new pg.Client({ ...login, ...limits });
     try {
       await client.on('error', () => undefined).connect();
-      while (performance.now() < LIFE_MS) await Promise.all([work(client), pause(EVERY_MS - 1)]);
+      while (performance.now() < LIFE_MS) await Promise.all([work(client), pause(everyMs - 1)]);
     } catch (thrown) {
       console.log(
         'error',
@@ -45,7 +41,7 @@ async function repeat(host, options, isWanted, work) {
         Date.now(),
         Date.now(),
       );
-      if (!isPooled) writable.delete(host);
+      writable.delete(host);
       client.connection.stream.destroy();
     }
   }
@@ -59,19 +55,11 @@ async function probe(client, host) {
   await insert(client, 'probe', host);
 }
 
+const always = () => true;
 for (const host of hosts) {
+  const isWanted = () => isPooled || writable.has(host);
   if (!isPooled)
-    void repeat(
-      host,
-      '-c synchronous_commit=local',
-      () => true,
-      (client) => probe(client, host),
-    );
-  for (let index = 0; index < CONNECTIONS; index += 1)
-    void repeat(
-      host,
-      '',
-      () => writable.has(host),
-      (client) => insert(client, 'commit', host),
-    );
+    void repeat(host, '-c synchronous_commit=local', always, (client) => probe(client, host));
+  for (let index = 0; index < connections; index += 1)
+    void repeat(host, '', isWanted, (client) => insert(client, 'commit', host));
 }

@@ -2,30 +2,32 @@
 import { randomBytes } from 'node:crypto';
 import { afterAll, expect, test } from 'vitest';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
+import { admitDuring } from '../../lab/ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { twoWritersMs } from '../../lab/writes.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import {
   addresses,
   installDebianClusters,
   lostCommits,
   makeDatabaseHosts,
+  needs,
   otherThan,
   PATIENCE,
+  protectDatabase,
   setUpRing,
   sites,
-  twoPrimariesMs,
   untilStatus,
   type DatabaseHosts,
 } from './database-hosts.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pacemaker'] as const;
 const [one, two] = sites;
 const SPARE = 'cluster2-node2';
 const NEW_ARBITRATOR = 'cluster3-node1';
 /** It moves with the booth group. */
 const SITE_TWO = '192.168.22.200';
 
-describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
+describeWith([...needs, 'pacemaker'], 'PostgreSQL at a Pacemaker site', () => {
   let hosts: DatabaseHosts;
   afterAll(() => hosts.dispose());
   const moveBoothTo = async (node: typeof two | typeof SPARE) => {
@@ -40,7 +42,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
     );
   };
 
-  test('is cloned, promoted and demoted without a lost commit', { timeout: 400_000 }, async () => {
+  test('is cloned, promoted and demoted without a lost commit', async () => {
     hosts = await makeDatabaseHosts(SPARE, NEW_ARBITRATOR);
     const nodes = [two, SPARE] as const;
     for (const node of nodes)
@@ -60,8 +62,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
     await hosts.say(two, `geo booth create ip ${SITE_TWO}`);
     await moveBoothTo(SPARE);
     await untilStatus(hosts, two, /^db /);
-    await hosts.say(one, 'geo postgres primary db');
-    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await protectDatabase(hosts);
     await hosts.say(two, 'geo postgres rotate-password db');
     await hosts.startWriter();
     await hosts.nextCommit(one);
@@ -74,35 +75,31 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
         `${target === two ? 'Promoted' : 'Unpromoted'}: [ ${two} ]`,
       );
     }
-    expect(twoPrimariesMs(hosts.writes())).toBe(0);
+    expect(twoWritersMs(hosts.writes())).toBe(0);
   });
 
-  test(
-    'a move of the booth group costs neither service nor protection',
-    { timeout: 400_000 },
-    async () => {
+  test('a move of the booth group costs neither service nor protection', async () => {
+    await untilStatus(hosts, one, /\(ready, in sync\)/);
+    await hosts.say(one, `geo move db ${SITE_TWO}`);
+    // The node of the daemon has never had the database, and so has no record of its password.
+    await hosts.say(
+      one,
+      'geo resource disable postgres-db-clone --wait && geo postgres standby db --replace-data',
+    );
+    const replication = () =>
+      hosts.sql(two, 'select pid, sync_state, pg_conf_load_time() from pg_stat_replication');
+    const before = await replication();
+    expect(await hosts.say(one, 'geo postgres rotate-password db')).not.toMatch(/warning/i);
+    for (const node of [two, SPARE, two] as const) {
+      await moveBoothTo(node);
       await untilStatus(hosts, one, /\(ready, in sync\)/);
-      await hosts.say(one, `geo move db ${SITE_TWO}`);
-      // The node of the daemon has never had the database, and so has no record of its password.
-      await hosts.say(
-        one,
-        'geo resource disable postgres-db-clone --wait && geo postgres standby db --replace-data',
-      );
-      const replication = () =>
-        hosts.sql(two, 'select pid, sync_state, pg_conf_load_time() from pg_stat_replication');
-      const before = await replication();
-      expect(await hosts.say(one, 'geo postgres rotate-password db')).not.toMatch(/warning/i);
-      for (const node of [two, SPARE, two] as const) {
-        await moveBoothTo(node);
-        await untilStatus(hosts, one, /\(ready, in sync\)/);
-        await hosts.nextCommit(two);
-        expect(await replication()).toBe(before);
-      }
-      expect(before).toContain('quorum');
-      await hosts.say(two, 'geo postgres config db max_connections=90 && geo postgres restart db');
-      expect(await lostCommits(hosts, two)).toEqual([]);
-    },
-  );
+      await hosts.nextCommit(two);
+      expect(await replication()).toBe(before);
+    }
+    expect(before).toContain('quorum');
+    await hosts.say(two, 'geo postgres config db max_connections=90 && geo postgres restart db');
+    expect(await lostCommits(hosts, two)).toEqual([]);
+  });
 
   test('a replaced member leaves no secret in force on either node', async () => {
     const keys = () =>
@@ -123,17 +120,8 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
       `geo booth member replace ${old} ${next} --dry-run 2>&1`,
     );
     expect(planned).not.toContain('geo booth sync');
-    const replaced = hosts.run(
-      one,
-      `geo booth member replace ${old} ${next} --vote-only 2>/run/said`,
-    );
-    const join = await waitUntil(
-      'the join command',
-      () => hosts.say(one, "grep -o 'geo join .*' /run/said"),
-      PATIENCE,
-    );
-    await hosts.say(NEW_ARBITRATOR, join);
-    expect((await replaced).code, await hosts.say(one, 'cat /run/said')).toBe(0);
+    const replace = `geo booth member replace ${old} ${next} --vote-only`;
+    await admitDuring(hosts, [one, replace], [NEW_ARBITRATOR]);
     const newKeys = await keys();
     expect(new Set(newKeys).size).toBe(1);
     expect(newKeys).not.toContain(oldKey);
@@ -163,36 +151,29 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
   const keeperFolder = (site: typeof one | typeof two) =>
     hosts.say(site, 'ls -d /var/lib/postgresql/*/main.geobooth');
 
-  test(
-    'geo report has the CIB and the logs of both sites, without secrets',
-    { timeout: 120_000 },
-    async () => {
-      await hosts.say(two, 'crm_attribute --name db_password --update planted-in-cib');
-      await hosts.say(two, 'echo planted-in-cib >>/var/lib/geobooth/booth/daemon.log');
-      const sealed = await hosts.say(
-        two,
-        'crm_attribute --name geobooth-site-booth --query --quiet',
+  test('geo report has the CIB and the logs of both sites, without secrets', async () => {
+    await hosts.say(two, 'crm_attribute --name db_password --update planted-in-cib');
+    await hosts.say(two, 'echo planted-in-cib >>/var/lib/geobooth/booth/daemon.log');
+    const sealed = await hosts.say(two, 'crm_attribute --name geobooth-site-booth --query --quiet');
+    for (const site of sites) {
+      const folder = await keeperFolder(site);
+      const password = await hosts.say(
+        site,
+        `cut -d: -f5 ${folder}/pgpass | tee -a ${folder}/keeper.log`,
       );
-      for (const site of sites) {
-        const folder = await keeperFolder(site);
-        const password = await hosts.say(
-          site,
-          `cut -d: -f5 ${folder}/pgpass | tee -a ${folder}/keeper.log`,
-        );
-        const all = await report(site);
-        for (const secret of [password, sealed, 'planted-in-cib', 'PRIVATE KEY'])
-          expect(all).not.toContain(secret);
-        const read = (name: string) => hosts.say(site, `cat /run/geobooth-report/${name}`);
-        expect(await read('cib.xml')).toContain('<lrm_resource id="postgres-db');
-        expect(await read('postgres-1-main/keeper.log')).toContain('(removed)');
-        expect(await read(site === two ? 'daemon.log' : 'guard.log')).toContain(
-          site === two ? '"started"' : 'guard:',
-        );
-      }
-    },
-  );
+      const all = await report(site);
+      for (const secret of [password, sealed, 'planted-in-cib', 'PRIVATE KEY'])
+        expect(all).not.toContain(secret);
+      const read = (name: string) => hosts.say(site, `cat /run/geobooth-report/${name}`);
+      expect(await read('cib.xml')).toContain('<lrm_resource id="postgres-db');
+      expect(await read('postgres-1-main/keeper.log')).toContain('(removed)');
+      expect(await read(site === two ? 'daemon.log' : 'guard.log')).toContain(
+        site === two ? '"started"' : 'guard:',
+      );
+    }
+  });
 
-  test('geo report reads the saved CIB if cibadmin fails', { timeout: 120_000 }, async () => {
+  test('geo report reads the saved CIB if cibadmin fails', async () => {
     const cib = await hosts.say(
       two,
       'cd /run && CIB_file=/run/missing geo report r.tgz >/dev/null 2>&1 && tar -xzOf r.tgz geobooth-report/cib.xml',
@@ -201,7 +182,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
     expect(cib).not.toContain('<lrm_resource');
   });
 
-  test('geo report follows no link of the database user', { timeout: 120_000 }, async () => {
+  test('geo report follows no link of the database user', async () => {
     const folder = await keeperFolder(one);
     await hosts.say(one, 'mkdir -m 700 /run/closed && echo only-for-root >/run/closed/keeper.log');
     for (const [link, target] of [

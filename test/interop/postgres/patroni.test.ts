@@ -4,20 +4,19 @@ import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { patroniPage, postgresRing } from '../chapter/typed-pages.ts';
 import {
-  CLIENT_LINE,
-  PATIENCE,
-  TABLES,
   addresses,
-  lostCommits,
+  CLIENT_LINE,
   makeDatabaseHosts,
+  needs,
+  PATIENCE,
   sites,
-  twoPrimariesMs,
-  untilStatus,
+  TABLES,
+  untilInSync,
   type DatabaseHosts,
   type Site,
 } from './database-hosts.ts';
+import { expectNoLoss } from './stage.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'patroni'] as const;
 const [one, two] = sites;
 const CONFIG = '/etc/patroni/config.yml';
 const ETCD = `${addresses['arbitrator-node']}:2379`;
@@ -82,7 +81,7 @@ async function startPatroni(hosts: DatabaseHosts, isDebian: boolean): Promise<vo
   await hosts.sql(one, TABLES);
 }
 
-describeWith(needs, 'a Patroni cluster', () => {
+describeWith([...needs, 'patroni'], 'a Patroni cluster', () => {
   test.each([
     ["with synchronous replication in Debian's layout", true],
     ['with asynchronous replication in a folder of its own', false],
@@ -107,22 +106,15 @@ describeWith(needs, 'a Patroni cluster', () => {
       }
       expect(said).toContain('without a new copy');
 
-      const untilProtected = (site: Site) =>
-        untilStatus(
-          hosts,
-          site,
-          new RegExp(`^db up at ${site}[^;]*; next: \\S+ \\(ready, in sync\\)`),
-        );
-      expect(await untilProtected(one)).not.toContain('Problems');
+      expect(await untilInSync(hosts, one)).not.toContain('Problems');
       expect(await hosts.sql(one, 'select slot_name from pg_replication_slots')).toBe('');
       await hosts.say(one, `geo move db ${two}`);
-      await untilProtected(two);
+      await untilInSync(hosts, two);
       await hosts.nextCommit(two);
       expect(await hosts.sql(two, 'show work_mem')).toBe('7MB');
       await hosts.cutPower(two);
       await hosts.nextCommit(one);
-      expect(await lostCommits(hosts, one)).toEqual([]);
-      expect(twoPrimariesMs(hosts.writes())).toBe(0);
+      await expectNoLoss(hosts, one);
     },
   );
 });

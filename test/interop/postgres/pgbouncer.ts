@@ -56,3 +56,29 @@ export const atConsole = (hosts: DatabaseHosts, host: Name, command: string): Pr
     host,
     `cd /; runuser -u postgres -- psql -XAx -p 6432 -U pgbouncer pgbouncer -c '${command}'`,
   );
+
+/** Registers the PgBouncer on the host of that site. */
+export const addPooler = (hosts: DatabaseHosts, site: Name): Promise<string> =>
+  hosts.say(
+    site,
+    `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
+  );
+
+export const untilPaused = (hosts: DatabaseHosts, host: Name, isPaused: boolean) =>
+  waitUntil(
+    `paused to be ${String(isPaused)} at ${host}`,
+    async () => (await atConsole(hosts, host, 'show databases')).includes('paused|1') === isPaused,
+    PATIENCE,
+  );
+
+/** Begins it through the pooler on that host, and returns the function that ends it. */
+export async function beginLongTransaction(hosts: DatabaseHosts, host: Name, primary: Name) {
+  const sleepers = "from pg_stat_activity where wait_event = 'PgSleep'";
+  await hosts.say(
+    host,
+    "psql -h 127.0.0.1 -p 6432 -U app postgres -c 'select pg_sleep(100)' >/dev/null 2>&1 &",
+  );
+  const hasBegun = async () => (await hosts.sql(primary, `select 1 ${sleepers}`)) === '1';
+  await waitUntil('the transaction', hasBegun, PATIENCE);
+  return () => hosts.sql(primary, `select pg_terminate_backend(pid) ${sleepers}`);
+}

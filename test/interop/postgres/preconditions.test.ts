@@ -13,8 +13,6 @@ import { describeWith } from '../../support/requirements.ts';
 import { runCommand } from '../../support/run-command.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-const SLOW = { timeout: 120_000 };
-
 describeWith(['linux', 'root', 'postgresql'], 'checks before a step', () => {
   let directory: Awaited<ReturnType<typeof makeTemporaryDirectory>>;
   let server: Server & { port: number; password: string };
@@ -40,36 +38,32 @@ describeWith(['linux', 'root', 'postgresql'], 'checks before a step', () => {
     await mustRun(server, 'pg_ctl', ['start', '-D', pgdata, '-l', `${pgdata}.log`]);
     await sql(server, `create role geobooth login superuser password '${server.password}'`);
     await runAsOwner(server.owner, ['mkdir', `${pgdata}.geobooth`]);
-  }, SLOW.timeout);
+  });
   afterAll(async () => {
     await shutDown(server, 0);
     await directory.remove();
   });
 
-  test('a socket rules out a rewind, but not a copy', SLOW, async () => {
+  test('a socket rules out a rewind, but not a copy', async () => {
     expect(await checkRewind(server, server.pgdata)).toContain('.s.PGSQL.5432');
     expect(await listPrimaryFiles(server, server.pgdata, 'copy')).not.toEqual([]);
   });
 
-  test(
-    'a key in the data directory is accepted if it is private and fits the certificate',
-    SLOW,
-    async () => {
-      const openssl = async (line: string) => {
-        const ended = await runAsOwner(server.owner, ['openssl', ...line.split(' ')], {
-          cwd: server.pgdata,
-        });
-        expect(ended.code, ended.stderr).toBe(0);
-      };
-      const obstacle = () => obstacleToStart(server, { ssl: 'on' });
-      await openssl(
-        'req -x509 -newkey ed25519 -nodes -subj /CN=db -keyout server.key -out server.crt',
-      );
-      expect(await obstacle()).toBeNull();
-      await openssl('genpkey -algorithm ed25519 -out server.key');
-      expect(await obstacle()).toContain('private key');
-      chmodSync(join(server.pgdata, 'server.key'), 0o640);
-      expect(await obstacle()).toContain('group or world access');
-    },
-  );
+  test('a key in the data directory is accepted if it is private and fits the certificate', async () => {
+    const openssl = async (line: string) => {
+      const ended = await runAsOwner(server.owner, ['openssl', ...line.split(' ')], {
+        cwd: server.pgdata,
+      });
+      expect(ended.code, ended.stderr).toBe(0);
+    };
+    const obstacle = () => obstacleToStart(server, { ssl: 'on' });
+    await openssl(
+      'req -x509 -newkey ed25519 -nodes -subj /CN=db -keyout server.key -out server.crt',
+    );
+    expect(await obstacle()).toBeNull();
+    await openssl('genpkey -algorithm ed25519 -out server.key');
+    expect(await obstacle()).toContain('private key');
+    chmodSync(join(server.pgdata, 'server.key'), 0o640);
+    expect(await obstacle()).toContain('group or world access');
+  });
 });

@@ -2,42 +2,39 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { hostNames } from '../chapter/hosts.ts';
 import {
-  addresses,
+  asPostgres,
   CLIENT_LINE,
   lostCommits,
   makeDatabaseHosts,
+  needs,
   PATIENCE,
   setUpRing,
   sites,
   TABLES,
+  TIMING,
+  untilInSync,
   untilStatus,
   type DatabaseHosts,
   type Site,
 } from './database-hosts.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'postgresql'] as const;
-const STORY = { timeout: 400_000 };
 const [one, two] = sites;
 const [DATA, WAL, SPACE] = ['/var/volumes/data', '/var/volumes/wal', '/var/volumes/space'];
 const [DISABLE, ENABLE] = [
   'geo resource disable postgres-db-clone --wait',
   'geo resource enable postgres-db-clone',
 ];
-const RECONNECT = 'nft delete table ip lab';
 
 describeWith(needs, 'routine repairs', () => {
   let hosts: DatabaseHosts;
-  const asPostgres = (site: Site, script: string) =>
-    hosts.say(
-      site,
-      'cd /; runuser -u postgres -- env PATH=/usr/lib/postgresql/15/bin:/usr/bin bash -e',
-      script,
-    );
-  const inSync = (site: Site) =>
-    untilStatus(hosts, site, new RegExp(`^db up at ${site}[^;]*; next: \\S+ \\(ready, in sync\\)`));
   const ownFiles = (site: Site) =>
-    asPostgres(site, `cd ${DATA}; cat notes.txt scripts/own ${WAL}/files/readme; readlink pg_wal`);
+    asPostgres(
+      hosts,
+      site,
+      `cd ${DATA}; cat notes.txt scripts/own ${WAL}/files/readme; readlink pg_wal`,
+    );
   const expectedFiles = (site: Site) => [site, site, site, `${WAL}/files`].join('\n');
   const copiesAt = async (site: Site) =>
     (await hosts.say(site, `cat ${DATA}.geobooth/keeper.log`)).match(/Z make a new copy/g)
@@ -62,18 +59,19 @@ describeWith(needs, 'routine repairs', () => {
           `mkdir -p ${path}; mount -t tmpfs -o uid=postgres,gid=postgres,mode=700,size=${size} tmpfs ${path}`,
         );
       await asPostgres(
+        hosts,
         site,
         `initdb -N -D ${DATA} -X ${WAL}/files; cd ${DATA}; echo '${CLIENT_LINE}' >>pg_hba.conf
         printf '%s\\n' "min_wal_size = 32MB" "logging_collector = on" >>postgresql.conf`,
       );
     }
-    await asPostgres(one, `pg_ctl start -D ${DATA} -l /var/log/postgresql/own.log`);
+    await asPostgres(hosts, one, `pg_ctl start -D ${DATA} -l /var/log/postgresql/own.log`);
     await hosts.sql(
       one,
       `create tablespace space location '${SPACE}';\n${TABLES}
       create table large with (autovacuum_enabled = off) tablespace space as select repeat('x', 1900) from generate_series(1, 18000);`,
     );
-    await setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3');
+    await setUpRing(hosts, TIMING);
     const keepLittle = 'geo resource update postgres-db keep_wal=64MB --wait';
     await hosts.say(one, `geo postgres primary db --pgdata ${DATA} && ${keepLittle}`);
     await hosts.say(
@@ -82,53 +80,50 @@ describeWith(needs, 'routine repairs', () => {
     );
     for (const site of sites)
       await asPostgres(
+        hosts,
         site,
         `cd ${DATA}; mkdir scripts; hostname | tee notes.txt scripts/own ${WAL}/files/readme`,
       );
     await hosts.startWriter();
-    await inSync(one);
-  }, STORY.timeout);
+    await untilInSync(hosts, one);
+  });
   afterEach(async ({ task }) => {
     if (task.result?.state === 'fail')
       for (const site of sites)
         console.log(await hosts.say(site, `tail -n 25 ${DATA}.geobooth/*.log`));
   });
-  afterAll(() => hosts.dispose(), STORY.timeout);
+  afterAll(() => hosts.dispose());
 
-  test(
-    'a standby whose WAL is gone is copied in its place, even if its keeper dies halfway',
-    STORY,
-    async () => {
-      await hosts.say(two, DISABLE);
-      await hosts.sql(
-        one,
-        "insert into probes values (''); select pg_switch_wal(); checkpoint;\n".repeat(8),
-      );
-      await hosts.say(
-        two,
-        `${ENABLE}; timeout 120 sh -c 'until [ -e ${SPACE}/.geobooth-copy ]; do sleep 0.01; done'
-      kill -KILL $(cat $(find /run -name geobooth-postgres-postgres-db.keeper))`,
-      );
-      await inSync(one);
-      expect([await copiesAt(two), await ownFiles(two)]).toEqual([2, expectedFiles(two)]);
-      expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');
-    },
-  );
-
-  test('without room, the command deletes only data that is dispensable', STORY, async () => {
+  test('a standby whose WAL is gone is copied in its place, even if its keeper dies halfway', async () => {
     await hosts.say(two, DISABLE);
-    await asPostgres(two, `touch ${DATA}/recovery.signal`);
+    await hosts.sql(
+      one,
+      "insert into probes values (''); select pg_switch_wal(); checkpoint;\n".repeat(8),
+    );
+    await hosts.say(
+      two,
+      `${ENABLE}; timeout 120 sh -c 'until [ -e ${SPACE}/.geobooth-copy ]; do sleep 0.01; done'
+      kill -KILL $(cat $(find /run -name geobooth-postgres-postgres-db.keeper))`,
+    );
+    await untilInSync(hosts, one);
+    expect([await copiesAt(two), await ownFiles(two)]).toEqual([2, expectedFiles(two)]);
+    expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');
+  });
+
+  test('without room, the command deletes only data that is dispensable', async () => {
+    await hosts.say(two, DISABLE);
+    await asPostgres(hosts, two, `touch ${DATA}/recovery.signal`);
     const refused = await hosts.run(two, 'geo postgres standby db --replace-data');
     expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('make room')]);
-    await asPostgres(two, `rm ${DATA}/recovery.signal; test -e ${DATA}/global/pg_control`);
+    await asPostgres(hosts, two, `rm ${DATA}/recovery.signal; test -e ${DATA}/global/pg_control`);
     expect(await hosts.say(two, 'geo postgres standby db --replace-data')).toContain(
       'delete the present data',
     );
-    await inSync(one);
+    await untilInSync(hosts, one);
     expect(await ownFiles(two)).toBe(expectedFiles(two));
   });
 
-  test('a site that was down gets the newest settings', STORY, async () => {
+  test('a site that was down gets the newest settings', async () => {
     await hosts.say(one, 'geo postgres config db temp_buffers=9MB');
     await hosts.say(two, DISABLE);
     await hosts.say(
@@ -139,35 +134,32 @@ describeWith(needs, 'routine repairs', () => {
     await hosts.say(two, ENABLE);
     await untilShown(two, 'shared_buffers', '100MB');
     expect(await hosts.sql(two, 'show work_mem; show temp_buffers')).toBe('6MB\n8MB');
-    await inSync(one);
+    await untilInSync(hosts, one);
   });
 
-  test(
-    'a value that the host cannot start with is refused, and can be taken back',
-    STORY,
-    async () => {
-      for (const value of [
-        'huge_pages=on huge_page_size=64kB',
-        'ssl_ca_file=/nowhere/ca.crt',
-        'unix_socket_group=nogroup',
-        'log_directory=/nowhere/log',
-      ])
-        expect((await hosts.run(one, `geo postgres config db ${value}`)).stderr).toContain(
-          'would not work',
-        );
-      await hosts.say(two, DISABLE);
-      await asPostgres(
-        two,
-        `echo "ssl_ca_file = '/nowhere/ca.crt'" >>${DATA}/postgresql.auto.conf`,
+  test('a value that the host cannot start with is refused, and can be taken back', async () => {
+    for (const value of [
+      'huge_pages=on huge_page_size=64kB',
+      'ssl_ca_file=/nowhere/ca.crt',
+      'unix_socket_group=nogroup',
+      'log_directory=/nowhere/log',
+    ])
+      expect((await hosts.run(one, `geo postgres config db ${value}`)).stderr).toContain(
+        'would not work',
       );
-      await hosts.say(two, ENABLE);
-      await untilStatus(hosts, two, /root certificate/);
-      await hosts.say(two, 'geo postgres config db ssl_ca_file=DEFAULT');
-      await inSync(one);
-    },
-  );
+    await hosts.say(two, DISABLE);
+    await asPostgres(
+      hosts,
+      two,
+      `echo "ssl_ca_file = '/nowhere/ca.crt'" >>${DATA}/postgresql.auto.conf`,
+    );
+    await hosts.say(two, ENABLE);
+    await untilStatus(hosts, two, /root certificate/);
+    await hosts.say(two, 'geo postgres config db ssl_ca_file=DEFAULT');
+    await untilInSync(hosts, one);
+  });
 
-  test('a standby whose tablespace is read-only or missing is not ready', STORY, async () => {
+  test('a standby whose tablespace is read-only or missing is not ready', async () => {
     for (const [fault, text] of [
       [`mount -o bind,ro ${SPACE} ${SPACE}`, /tablespace in \S+ is read-only/],
       [`mount -t tmpfs tmpfs ${SPACE}`, /tablespace in \S+ is missing/],
@@ -175,11 +167,11 @@ describeWith(needs, 'routine repairs', () => {
       await hosts.say(two, fault);
       expect(await untilStatus(hosts, one, text)).not.toContain('(ready');
       await hosts.say(two, `umount -l ${SPACE}`);
-      await inSync(one);
+      await untilInSync(hosts, one);
     }
   });
 
-  test('a move waits for a standby that is catching up', STORY, async () => {
+  test('a move waits for a standby that is catching up', async () => {
     const receiver = await hosts.sql(two, 'select pid from pg_stat_wal_receiver');
     await hosts.say(two, `kill -STOP ${receiver}`);
     await untilStatus(hosts, one, /UNPROTECTED: \S+ is .*behind/);
@@ -188,47 +180,37 @@ describeWith(needs, 'routine repairs', () => {
     await hosts.say(two, `kill -CONT ${receiver}`);
     await move;
     await hosts.say(one, `geo move db ${one}`);
-    await inSync(one);
+    await untilInSync(hosts, one);
   });
 
   /** The primary writes what its standby never gets, and loses the ticket. */
   async function failOver(from: Site, to: Site) {
-    await hosts.say(
-      from,
-      'nft -f -',
-      `add table ip lab
-      add chain ip lab input { type filter hook input priority 0 ; }
-      add rule ip lab input ip saddr { ${addresses[to]}, ${addresses['arbitrator-node']} } drop\n`,
-    );
+    await hosts.network.cutOneWay(hostNames, from);
     await hosts.sql(from, "set synchronous_commit = local; insert into probes values ('diverged')");
     await hosts.nextCommit(to);
   }
 
-  test(
-    'a rewind waits for a file that is in its way, and keeps the files of its site',
-    STORY,
-    async () => {
-      await failOver(one, two);
-      await hosts.say(one, `touch ${DATA}/base/1/stray`);
-      await hosts.say(one, RECONNECT);
-      await untilStatus(hosts, two, /base\/1\/stray/);
-      await hosts.say(one, `rm ${DATA}/base/1/stray`);
-      await inSync(two);
-      expect([
-        await copiesAt(one),
-        await asPostgres(one, `cat ${DATA}/notes.txt ${DATA}/scripts/own`),
-      ]).toEqual([0, `${one}\n${one}`]);
-    },
-  );
+  test('a rewind waits for a file that is in its way, and keeps the files of its site', async () => {
+    await failOver(one, two);
+    await hosts.say(one, `touch ${DATA}/base/1/stray`);
+    await hosts.network.heal();
+    await untilStatus(hosts, two, /base\/1\/stray/);
+    await hosts.say(one, `rm ${DATA}/base/1/stray`);
+    await untilInSync(hosts, two);
+    expect([
+      await copiesAt(one),
+      await asPostgres(hosts, one, `cat ${DATA}/notes.txt ${DATA}/scripts/own`),
+    ]).toEqual([0, `${one}\n${one}`]);
+  });
 
-  test('a former primary without room for a rewind gets a new copy', STORY, async () => {
+  test('a former primary without room for a rewind gets a new copy', async () => {
     await failOver(two, one);
     await hosts.sql(
       one,
       "drop table large; checkpoint;\ncreate table large tablespace space as select repeat('y', 1900) from generate_series(1, 18000)",
     );
-    await hosts.say(two, RECONNECT);
-    await inSync(one);
+    await hosts.network.heal();
+    await untilInSync(hosts, one);
     expect([await copiesAt(two), await ownFiles(two)]).toEqual([3, expectedFiles(two)]);
     expect(await lostCommits(hosts, two)).toEqual([]);
   });
@@ -236,24 +218,16 @@ describeWith(needs, 'routine repairs', () => {
   test.each([
     ['running', 'true', 'true'],
     ['stopped', DISABLE, ENABLE],
-  ])(
-    'a standby that has lost a volume while %s needs a new copy',
-    STORY,
-    async (table, stop, start) => {
-      await hosts.say(two, `${stop} && mount -t tmpfs -o uid=postgres,gid=postgres tmpfs ${SPACE}`);
-      await hosts.sql(one, `create table ${table} tablespace space as select 1`);
-      await hosts.say(two, start);
-      expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain(
-        '(ready',
-      );
-      await hosts.say(two, `${DISABLE} && ${ENABLE} --wait`);
-      expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain(
-        '(ready',
-      );
-      expect((await hosts.run(one, `geo move db ${two} --force`)).code).toBe(1);
-      await hosts.say(two, 'geo postgres standby db --replace-data');
-      await inSync(one);
-      expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');
-    },
-  );
+  ])('a standby that has lost a volume while %s needs a new copy', async (table, stop, start) => {
+    await hosts.say(two, `${stop} && mount -t tmpfs -o uid=postgres,gid=postgres tmpfs ${SPACE}`);
+    await hosts.sql(one, `create table ${table} tablespace space as select 1`);
+    await hosts.say(two, start);
+    expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain('(ready');
+    await hosts.say(two, `${DISABLE} && ${ENABLE} --wait`);
+    expect(await untilStatus(hosts, one, /tablespace in \S+ was replaced/)).not.toContain('(ready');
+    expect((await hosts.run(one, `geo move db ${two} --force`)).code).toBe(1);
+    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await untilInSync(hosts, one);
+    expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');
+  });
 });

@@ -7,17 +7,19 @@ import {
   installDebianClusters,
   lostCommits,
   makeDatabaseHosts,
+  needs,
   PATIENCE,
+  protectDatabase,
   setUpRingOfSites,
   sites,
-  twoPrimariesMs,
+  TIMING,
   type DatabaseHosts,
   type Name,
 } from './database-hosts.ts';
 import { startLoad } from './under-load.ts';
+import { untilTicket } from './reported-ticket.ts';
+import { expectNoLoss } from './stage.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql'] as const;
-const STORY = { timeout: 400_000 };
 const [one, two] = sites;
 /** The host that is an arbitrator in the manual. */
 const three = 'arbitrator-node';
@@ -36,26 +38,27 @@ describeWith(needs, 'a new replication password', () => {
   const until = (what: string, isDone: () => Promise<boolean>) =>
     waitUntil(what, isDone, { ...PATIENCE, everyMs: 500 });
   const untilStandbys = (primary: Name, count: number) =>
-    until(`${String(count)} current standbys`, async () => {
-      const { stdout } = await hosts.run(primary, 'geo postgres status db');
-      return stdout.match(/standby \(sync\)/g)?.length === count && !/behind/.test(stdout);
-    });
+    untilTicket(
+      hosts,
+      primary,
+      ({ databases = [], copies = [] }) =>
+        databases.filter(({ replication }) => replication === 'sync').length === count &&
+        !copies.some(({ isBehind }) => isBehind),
+    );
   const weaknessesAt = async (site: Name) =>
     (await hosts.run(site, 'geo doctor')).stdout.replaceAll(/\s+/g, ' ');
 
   beforeAll(async () => {
     hosts = await makeDatabaseHosts();
     await installDebianClusters(hosts, all);
-    await setUpRingOfSites(hosts, all, 'expire=20 renewal-freq=5 timeout=1 retries=3');
-    await hosts.say(one, 'geo postgres primary db');
-    for (const site of [two, three] as const)
-      await hosts.say(site, 'geo postgres standby db --replace-data');
+    await setUpRingOfSites(hosts, all, TIMING);
+    await protectDatabase(hosts, all);
     await hosts.startWriter(all);
     await untilStandbys(one, 2);
-  }, STORY.timeout);
+  });
   afterAll(() => hosts.dispose());
 
-  test('reaches all sites, and interrupts neither clients nor standbys', STORY, async () => {
+  test('reaches all sites, and interrupts neither clients nor standbys', async () => {
     const former = await passwordAt(one);
     const senders = () => hosts.sql(one, 'select pid from pg_stat_replication order by pid');
     const sessions = (site: Name) =>
@@ -84,7 +87,7 @@ describeWith(needs, 'a new replication password', () => {
     await hosts.say(three, 'geo postgres config db work_mem=5MB');
   });
 
-  test('is not in the logs or in a support bundle', STORY, async () => {
+  test('is not in the logs or in a support bundle', async () => {
     const { offer } = JSON.parse(await hosts.say(one, `cat ${RECORD}`));
     const logs = `cat ${OWN}/*.log /var/log/postgresql/*; geo history; ps axww`;
     const written = hosts.logs(one) + (await hosts.run(one, logs)).stdout;
@@ -96,7 +99,7 @@ describeWith(needs, 'a new replication password', () => {
       expect(written + bundle).not.toContain(secret);
   });
 
-  test('reaches a site that was down, although the primary has failed since', STORY, async () => {
+  test('reaches a site that was down, although the primary has failed since', async () => {
     const former = await passwordAt(one);
     await hosts.cutPower(three);
     expect(await hosts.say(one, ROTATE)).toContain(`keeper at ${addresses[three]} does not answer`);
@@ -110,39 +113,29 @@ describeWith(needs, 'a new replication password', () => {
     await hosts.say(two, `geo move db ${addresses[three]}`);
     await hosts.nextCommit(three);
     await untilStandbys(three, 2);
-    expect(await lostCommits(hosts, three)).toEqual([]);
-    expect(twoPrimariesMs(hosts.writes())).toBe(0);
+    await expectNoLoss(hosts, three);
   });
 
-  test(
-    'waits for a current site that cannot fetch it, and survives a failover',
-    STORY,
-    async () => {
-      const former = await passwordAt(three);
-      const tokens = '/var/lib/geobooth/known-hosts.json';
-      await hosts.say(two, `mv ${tokens} ${tokens}.away; mkdir ${tokens}`);
-      const { code, stderr } = await hosts.run(three, ROTATE);
-      expect([code, stderr]).toEqual([1, expect.stringContaining(addresses[two])]);
-      expect(await admits(three, former)).toBe(true);
-      expect(await weaknessesAt(one)).toContain('unfinished');
-      await hosts.cutPower(three);
-      const sinceMs = Date.now();
-      const { address } = await waitUntil(
-        'the failover',
-        () => hosts.writes().find(({ kind, startMs }) => kind === 'commit' && startMs > sinceMs),
-        PATIENCE,
-      );
-      const primary = address === addresses[one] ? one : two;
-      await hosts.say(two, `rmdir ${tokens}; mv ${tokens}.away ${tokens}`);
-      await until('the end of the rotation', async () => !(await admits(primary, former)));
-      await hosts.restorePower(three);
-      await untilStandbys(primary, 2);
-      expect(await lostCommits(hosts, primary)).toEqual([]);
-      if (primary !== one) await hosts.say(one, `geo move db ${addresses[one]}`);
-    },
-  );
+  test('waits for a current site that cannot fetch it, and survives a failover', async () => {
+    const former = await passwordAt(three);
+    const tokens = '/var/lib/geobooth/known-hosts.json';
+    await hosts.say(two, `mv ${tokens} ${tokens}.away; mkdir ${tokens}`);
+    const { code, stderr } = await hosts.run(three, ROTATE);
+    expect([code, stderr]).toEqual([1, expect.stringContaining(addresses[two])]);
+    expect(await admits(three, former)).toBe(true);
+    expect(await weaknessesAt(one)).toContain('unfinished');
+    await hosts.cutPower(three);
+    const { address } = await hosts.ledger.nextCommit();
+    const primary = address === addresses[one] ? one : two;
+    await hosts.say(two, `rmdir ${tokens}; mv ${tokens}.away ${tokens}`);
+    await until('the end of the rotation', async () => !(await admits(primary, former)));
+    await hosts.restorePower(three);
+    await untilStandbys(primary, 2);
+    expect(await lostCommits(hosts, primary)).toEqual([]);
+    if (primary !== one) await hosts.say(one, `geo move db ${addresses[one]}`);
+  });
 
-  test('returns to a role and a password file that have gone back in time', STORY, async () => {
+  test('returns to a role and a password file that have gone back in time', async () => {
     const [password, former] = [await passwordAt(one), 'x'.repeat(43)];
     await hosts.sql(
       one,
@@ -154,7 +147,7 @@ describeWith(needs, 'a new replication password', () => {
     expect([await passwordAt(one), await admits(one, former)]).toEqual([password, false]);
   });
 
-  test('is asked for after a release', STORY, async () => {
+  test('is asked for after a release', async () => {
     await hosts.say(three, 'geo postgres release db');
     const untilDoctor = (isNamed: boolean) =>
       until(`a weakness that is ${isNamed ? 'named' : 'gone'}`, async () => {

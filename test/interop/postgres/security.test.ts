@@ -1,6 +1,7 @@
 /** What crosses the network, how a ring of 0.6.0 is secured, and what a removed site keeps. */
 import { expect, onTestFinished, test } from 'vitest';
 import { captureFrames } from '../../lab/capture.ts';
+import { admitDuring, buildRing } from '../../lab/ring.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
@@ -11,27 +12,21 @@ import {
   installDebianClusters,
   lostCommits,
   makeDatabaseHosts,
+  needs,
   PATIENCE,
+  protectDatabase,
   setUpRing,
   setUpRingOfSites,
   sites,
+  TIMING,
   untilStatus,
   type DatabaseHosts,
   type Name,
 } from './database-hosts.ts';
 import { startLoad } from './under-load.ts';
+import { install, untilNewKeeper, serverStarts, UPGRADE_TIMING } from './earlier-release.ts';
 
-const needs = [
-  'linux',
-  'root',
-  'namespaces',
-  'geobooth-build',
-  'postgresql',
-  'ocf-agents',
-] as const;
 const [one, two] = sites;
-const TIMES = 'expire=20 renewal-freq=5 timeout=1 retries=3';
-const HOME = '/usr/lib/geobooth-under-test';
 
 const inSync = (hosts: DatabaseHosts, at: Name = one) =>
   untilStatus(hosts, at, /\(ready, in sync\)/);
@@ -56,7 +51,7 @@ const statusWithToken = (hosts: DatabaseHosts, host: Name, at: Name) =>
     curl -sk -m 20 -o /dev/null -w '%{http_code}' -H "Authorization: Bearer $token" https://${addresses[at]}:19929/config/key`,
   );
 
-describeWith(needs, 'a ring with a database', () => {
+describeWith([...needs, 'ocf-agents'], 'a ring with a database', () => {
   test('sends no password, row or resource parameter in clear text', async () => {
     const hosts = await makeDatabaseHosts();
     onTestFinished(() => hosts.dispose());
@@ -67,9 +62,8 @@ describeWith(needs, 'a ring with a database', () => {
 
     await installDebianClusters(hosts);
     await insert(one, 'before the copy');
-    await setUpRing(hosts, TIMES);
-    await hosts.say(one, 'geo postgres primary db');
-    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await setUpRing(hosts, TIMING);
+    await protectDatabase(hosts);
     for (const site of sites)
       await hosts.say(
         site,
@@ -124,45 +118,18 @@ describeWith(needs, 'a ring with a database', () => {
     const former = 'cluster3-node1';
     const [old, hosts] = [await buildRelease('0.6.0'), await makeDatabaseHosts(former)];
     onTestFinished(() => hosts.dispose());
-    const install = (host: Name, programs: string) =>
-      hosts.say(
-        host,
-        `cp -a ${programs} ${HOME}.new && { [ ! -e ${HOME} ] || mv ${HOME} ${HOME}.old; } && mv ${HOME}.new ${HOME} && ln -sf ${HOME}/{geo,boothd,booth} /usr/local/sbin`,
-      );
-    for (const host of [...hostNames, former]) await install(host, old);
+    for (const host of [...hostNames, former]) await install(hosts, host, old);
     await installDebianClusters(hosts);
     // 0.6.0 replaces an arbitrator, which leaves that host its tokens.
-    const members = `sites ${addresses[one]} ${addresses[two]} arbitrators ${addresses[former]}`;
-    await hosts.say(
-      one,
-      `geo booth setup ${members} tickets db expire=40 renewal-freq=5 timeout=1 retries=3`,
-    );
-    for (const host of [two, former])
-      await hosts.say(
-        host,
-        'geo booth join',
-        (await hosts.say(one, `geo booth invite ${addresses[host]} 2>/dev/null`)).split(' ').at(-1),
-      );
-    const replacing = hosts.say(
-      one,
-      `geo booth member replace ${addresses[former]} ${addresses['arbitrator-node']} >/run/replace 2>&1`,
-    );
-    const printed = () => hosts.say(one, "grep -o 'geobooth1\\.[^ ]*' /run/replace");
-    await hosts.say(
-      'arbitrator-node',
-      'geo booth join',
-      await waitUntil('the invitation', printed, PATIENCE),
-    );
-    await replacing;
+    await buildRing(hosts, { sites, arbitrators: [former], tickets: `db ${UPGRADE_TIMING}` });
+    const replace = `geo booth member replace ${addresses[former]} ${addresses['arbitrator-node']}`;
+    await admitDuring(hosts, [one, replace], ['arbitrator-node']);
     await hosts.say(former, 'geo booth stop');
-    await hosts.say(one, 'geo postgres primary db');
-    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await protectDatabase(hosts);
     await inSync(hosts);
     const token = await hosts.say(one, 'geo token create --right read 2>/dev/null');
-    const starts = () =>
-      Promise.all(sites.map((site) => hosts.sql(site, 'select pg_postmaster_start_time()')));
     const before = {
-      starts: await starts(),
+      starts: await serverStarts(hosts),
       key: await keyAt(hosts, one),
       password: await passwordAt(hosts, one),
     };
@@ -171,17 +138,8 @@ describeWith(needs, 'a ring with a database', () => {
 
     const noticed = await load.watch(async () => {
       for (const host of [two, one, 'arbitrator-node'] as const) {
-        await install(host, distDirectory);
-        if (host !== 'arbitrator-node')
-          await waitUntil(
-            'the new keeper',
-            () =>
-              hosts.say(
-                host,
-                'cd /run/resource-agents && [ -s geobooth-postgres-*.supervisor ] && grep -E "primary|standby" geobooth-postgres-*.state',
-              ),
-            PATIENCE,
-          );
+        await install(hosts, host, distDirectory);
+        if (host !== 'arbitrator-node') await untilNewKeeper(hosts, host);
         await hosts.say(host, 'geo booth restart');
         await inSync(hosts);
       }
@@ -197,7 +155,7 @@ describeWith(needs, 'a ring with a database', () => {
     });
     expect(noticed).toMatchObject({ errors: [], lost: 0, promotions: 0 });
     console.log(`the longest pause of the client: ${noticed.pauseMs} ms`);
-    expect(await starts()).toEqual(before.starts);
+    expect(await serverStarts(hosts)).toEqual(before.starts);
     await expect.poll(() => openings(hosts, two), { timeout: 60_000, interval: 3000 }).toEqual([]);
     expect(await hosts.say(two, 'geo booth secure --dry-run')).toBe('');
     for (const site of sites) expect(await statusWithToken(hosts, former, site)).toBe('401');
@@ -213,28 +171,17 @@ describeWith(needs, 'a ring with a database', () => {
 
     await inSync(hosts);
     expect(await load.watch(() => hosts.cutPower(one))).toMatchObject({ lost: 0, primary: two });
-  }, 1_200_000);
+  });
 
   test('leaves a removed site no token, key or password, also at a member that was down', async () => {
     const [third, arbitrator] = ['cluster3-node1', 'arbitrator-node'] as const;
     const hosts = await makeDatabaseHosts(third);
     onTestFinished(() => hosts.dispose());
     await installDebianClusters(hosts, [one, two, third]);
-    await setUpRingOfSites(hosts, [one, two, third], TIMES);
-    const adding = hosts.say(
-      one,
-      `geo booth member add arbitrator ${addresses[arbitrator]} --vote-only --force >/run/add 2>&1`,
-    );
-    const printed = () => hosts.say(one, "grep -o 'geobooth1\\.[^ ]*' /run/add");
-    await hosts.say(
-      arbitrator,
-      'geo booth join',
-      await waitUntil('the invitation', printed, PATIENCE),
-    );
-    await adding;
-    await hosts.say(one, 'geo postgres primary db');
-    for (const site of [two, third])
-      await hosts.say(site, 'geo postgres standby db --replace-data');
+    await setUpRingOfSites(hosts, [one, two, third], TIMING);
+    const add = `geo booth member add arbitrator ${addresses[arbitrator]} --vote-only --force`;
+    await admitDuring(hosts, [one, add], [arbitrator]);
+    await protectDatabase(hosts, [one, two, third]);
     await hosts.startWriter();
     await hosts.nextCommit(one);
     const before = { key: await keyAt(hosts, third), password: await passwordAt(hosts, third) };
@@ -263,5 +210,5 @@ describeWith(needs, 'a ring with a database', () => {
     await hosts.cutPower(one);
     await hosts.nextCommit(two);
     expect(await lostCommits(hosts, two)).toEqual([]);
-  }, 1_200_000);
+  });
 });

@@ -3,22 +3,21 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
-  PATIENCE,
   installDebianClusters,
   makeDatabaseHosts,
+  needs,
+  PATIENCE,
   setUpRing,
   sites,
   untilStatus,
   type DatabaseHosts,
 } from './database-hosts.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pacemaker'] as const;
-const STORY = { timeout: 200_000 };
 const [site] = sites;
 /** The folder /usr/lib/ocf of another release of resource-agents, to test that one instead. */
 const OTHER_AGENTS = process.env['GEOBOOTH_OCF_ROOT'];
 
-describeWith(needs, 'agents at an embedded site', () => {
+describeWith([...needs, 'pacemaker'], 'agents at an embedded site', () => {
   let hosts: DatabaseHosts;
   const say = (line: string, input?: string) => hosts.say(site, line, input);
   const until = (line: string) => waitUntil(line, () => say(line).then(() => true), PATIENCE);
@@ -26,19 +25,19 @@ describeWith(needs, 'agents at an embedded site', () => {
   beforeAll(async () => {
     hosts = await makeDatabaseHosts();
     if (OTHER_AGENTS !== undefined) await say(`mount --bind ${OTHER_AGENTS} /usr/lib/ocf`);
-    await installDebianClusters(hosts);
+    await installDebianClusters(hosts, [site]);
     await setUpRing(hosts, 'expire=600');
     await say('geo grant db -w');
-  }, STORY.timeout);
-  afterAll(() => hosts.dispose(), STORY.timeout);
+  });
+  afterAll(() => hosts.dispose());
 
-  test('Stateful is promoted', STORY, async () => {
+  test('Stateful is promoted', async () => {
     await say('geo resource create state ocf:heartbeat:Stateful promotable --ticket db --wait=60');
     await until('geo resource status | grep -w Promoted');
     await say('geo resource delete state-clone');
   });
 
-  test('pgsql starts, is promoted, and stores its permanent attribute', STORY, async () => {
+  test('pgsql starts, is promoted, and stores its permanent attribute', async () => {
     const version = await say('ls /etc/postgresql');
     const bin = `/usr/lib/postgresql/${version}/bin`;
     const paths = `pgctl=${bin}/pg_ctl psql=${bin}/psql pgdata=/var/lib/postgresql/${version}/main config=/etc/postgresql/${version}/main/postgresql.conf tmpdir=/var/lib/postgresql/tmp socketdir=/run/postgresql`;
@@ -55,7 +54,7 @@ describeWith(needs, 'agents at an embedded site', () => {
     await say('geo resource disable old-clone --wait=100 && geo resource delete old-clone');
   });
 
-  test('the tools that agents call describe this cluster', STORY, async () => {
+  test('the tools that agents call describe this cluster', async () => {
     const calls =
       'crm_ticket --info; crm_ticket -t db -G granted; crm_resource -r asker -W; crm_resource -r asker -g user; crm_mon -1; crm_ticket -t db --grant; echo $?';
     await say(
@@ -77,7 +76,7 @@ esac\n`,
     await say('geo resource delete asker');
   });
 
-  test('a command runs as its user, and a stop ends all its descendants', STORY, async () => {
+  test('a command runs as its user, and a stop ends all its descendants', async () => {
     // The first child leaves its parent, its session and its environment, and ignores SIGTERM.
     await say(
       'cat >/run/wrapper',
@@ -96,7 +95,7 @@ sleep 302\n`,
     expect(await sleepers()).toBe('');
   });
 
-  test('a command that ends at once fails its start', STORY, async () => {
+  test('a command that ends at once fails its start', async () => {
     const { code, stderr } = await hosts.run(
       site,
       "geo resource create brief ocf:geobooth:command 'command=exit 3' --wait=60",

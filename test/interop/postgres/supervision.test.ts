@@ -3,22 +3,19 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
-  installDebianClusters,
-  lostCommits,
   makeDatabaseHosts,
+  needs,
   PATIENCE,
-  setUpRing,
+  setUpDatabase,
   sites,
-  twoPrimariesMs,
   untilStatus,
   type DatabaseHosts,
   type Site,
 } from './database-hosts.ts';
+import { expectNoLoss, KILL_SERVER } from './stage.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql'] as const;
 const [one, two] = sites;
 const NOTES = '/run/resource-agents/geobooth-postgres-postgres-db';
-const LIMIT = { timeout: 300_000 };
 
 describeWith(needs, 'a supervised database', () => {
   let hosts: DatabaseHosts;
@@ -34,15 +31,12 @@ describeWith(needs, 'a supervised database', () => {
 
   beforeAll(async () => {
     hosts = await makeDatabaseHosts();
-    await installDebianClusters(hosts);
-    await setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3');
-    await hosts.say(one, 'geo postgres primary db');
-    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await setUpDatabase(hosts);
     await hosts.startWriter();
-  }, LIMIT.timeout);
+  });
   afterAll(() => hosts.dispose());
 
-  test('in maintenance mode, a hung supervisor and a hung keeper are replaced', LIMIT, async () => {
+  test('in maintenance mode, a hung supervisor and a hung keeper are replaced', async () => {
     const started = await hosts.sql(one, 'select pg_postmaster_start_time()');
     await hosts.say(one, 'geo property set maintenance-mode=true');
     await replace(one, 'supervisor', 'STOP');
@@ -52,37 +46,29 @@ describeWith(needs, 'a supervised database', () => {
     expect(await hosts.sql(one, 'select pg_postmaster_start_time()')).toBe(started);
   });
 
-  test(
-    'in maintenance mode, a keeper that dies with a new supervisor is replaced',
-    LIMIT,
-    async () => {
-      const started = await hosts.sql(one, 'select pg_postmaster_start_time()');
-      await hosts.say(one, 'geo property set maintenance-mode=true');
-      const [keeper, supervisor] = [await pidOf(one, 'keeper'), await pidOf(one, 'supervisor')];
-      const untilNext = `timeout 60 sh -c 'while grep -q "^${String(supervisor)} " ${NOTES}.supervisor; do :; done'`;
-      await hosts.say(
-        one,
-        `kill -KILL ${String(supervisor)} && ${untilNext} && kill -KILL ${String(keeper)}`,
-      );
-      await waitUntil(
-        'a new keeper',
-        async () => (await pidOf(one, 'keeper')) !== keeper,
-        PATIENCE,
-      );
-      await hosts.say(one, 'geo property set maintenance-mode=false');
-      await inSync();
-      expect(await hosts.sql(one, 'select pg_postmaster_start_time()')).toBe(started);
-    },
-  );
+  test('in maintenance mode, a keeper that dies with a new supervisor is replaced', async () => {
+    const started = await hosts.sql(one, 'select pg_postmaster_start_time()');
+    await hosts.say(one, 'geo property set maintenance-mode=true');
+    const [keeper, supervisor] = [await pidOf(one, 'keeper'), await pidOf(one, 'supervisor')];
+    const untilNext = `timeout 60 sh -c 'while grep -q "^${String(supervisor)} " ${NOTES}.supervisor; do :; done'`;
+    await hosts.say(
+      one,
+      `kill -KILL ${String(supervisor)} && ${untilNext} && kill -KILL ${String(keeper)}`,
+    );
+    await waitUntil('a new keeper', async () => (await pidOf(one, 'keeper')) !== keeper, PATIENCE);
+    await hosts.say(one, 'geo property set maintenance-mode=false');
+    await inSync();
+    expect(await hosts.sql(one, 'select pg_postmaster_start_time()')).toBe(started);
+  });
 
-  test('a promotion continues with the next keeper', LIMIT, async () => {
+  test('a promotion continues with the next keeper', async () => {
     const kill = `timeout 60 sh -c 'until grep -q "^promote " ${NOTES}.phase; do sleep 0.01; done' && kill -KILL $(cat ${NOTES}.keeper)`;
     await Promise.all([hosts.say(two, kill), hosts.say(one, `geo move db ${two}`)]);
     await hosts.nextCommit(two);
     expect(await inSync()).not.toContain('cannot be promoted');
   });
 
-  test('the next daemon repeats a promotion that has not finished', LIMIT, async () => {
+  test('the next daemon repeats a promotion that has not finished', async () => {
     await hosts.say(two, `geo move db ${one}`);
     await inSync();
     const keeper = String(await pidOf(two, 'keeper'));
@@ -105,21 +91,19 @@ describeWith(needs, 'a supervised database', () => {
     await inSync();
   });
 
-  test('the ticket finds the site that is repaired after both have failed', LIMIT, async () => {
+  test('the ticket finds the site that is repaired after both have failed', async () => {
     const typo = '$(echo /etc/postgresql/*/main/conf.d)/typo.conf';
     for (const site of sites) await hosts.say(site, `echo 'work_mme = 8MB' >${typo}`);
-    for (const site of [two, one])
-      await hosts.say(site, 'kill -KILL $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)');
+    for (const site of [two, one]) await hosts.say(site, KILL_SERVER);
     await untilStatus(hosts, one, /next attempt not before \d\d:/);
     await hosts.say(one, `rm ${typo}`);
     await hosts.nextCommit(one);
     await hosts.say(two, `rm ${typo}`);
     await inSync();
-    expect(await lostCommits(hosts, one)).toEqual([]);
-    expect(twoPrimariesMs(hosts.writes())).toBe(0);
+    await expectNoLoss(hosts, one);
   });
 
-  test('the keeper of a disabled resource stays until the resource is deleted', LIMIT, async () => {
+  test('the keeper of a disabled resource stays until the resource is deleted', async () => {
     await hosts.say(two, 'geo resource disable postgres-db-clone --wait');
     await waitUntil('a keeper', () => hosts.say(two, `cat ${NOTES}.state`), PATIENCE);
     await hosts.say(two, 'geo resource delete postgres-db-clone');

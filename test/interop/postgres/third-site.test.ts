@@ -7,58 +7,45 @@ import {
   installDebianClusters,
   lostCommits,
   makeDatabaseHosts,
+  needs,
   PATIENCE,
+  protectDatabase,
   setUpRingOfSites,
   sites,
+  TIMING,
   untilStatus,
   type DatabaseHosts,
 } from './database-hosts.ts';
-import { INCLUDED, PASSWORD_FILE, START_PGBOUNCER, startPgBouncer } from './pgbouncer.ts';
+import { addPooler, INCLUDED, START_PGBOUNCER, startPgBouncer } from './pgbouncer.ts';
 
-const needs = [
-  'linux',
-  'root',
-  'namespaces',
-  'nft',
-  'geobooth-build',
-  'postgresql',
-  'pgbouncer',
-] as const;
-const STORY = { timeout: 400_000 };
 const [one, two] = sites;
 /** The host that is an arbitrator in the manual. */
 const remote = 'arbitrator-node';
 const all = [one, two, remote] as const;
 
-const WITHOUT_RING = `add table ip lab
-add chain ip lab output { type filter hook output priority 0 ; }
-add rule ip lab output meta l4proto { tcp, udp } th dport 9929 drop\n`;
-
-describeWith(needs, 'a database with a remote copy', () => {
+describeWith([...needs, 'pgbouncer'], 'a database with a remote copy', () => {
   let hosts: DatabaseHosts;
 
   beforeAll(async () => {
     hosts = await makeDatabaseHosts();
     await installDebianClusters(hosts, all);
-    await setUpRingOfSites(hosts, all, 'expire=30 renewal-freq=5 timeout=1 retries=3');
+    await setUpRingOfSites(hosts, all, TIMING);
     for (const site of all)
       await hosts.say(
         site,
         `echo 'failover-sites = db ${addresses[one]} ${addresses[two]}' >>/etc/booth/booth.local.conf; geo booth reload`,
       );
-    await hosts.say(one, 'geo postgres primary db');
-    for (const site of [two, remote] as const)
-      await hosts.say(site, 'geo postgres standby db --replace-data');
+    await protectDatabase(hosts, all);
     await startPgBouncer(hosts, two);
     await hosts.startWriter();
     await hosts.nextCommit(one);
-  }, STORY.timeout);
+  });
   afterAll(() => hosts.dispose());
 
-  test('the holder streams the WAL that only the remote copy has', STORY, async () => {
+  test('the holder streams the WAL that only the remote copy has', async () => {
     await untilStatus(hosts, one, /\(ready, in sync\)/);
     // Without the ring, the primary cannot mark the standby that it loses next.
-    await hosts.say(one, 'nft -f -', WITHOUT_RING);
+    await hosts.network.cutOneWay(one, all, 'meta l4proto { tcp, udp } th dport 9929');
     await hosts.cutPower(two);
     await hosts.sql(
       one,
@@ -76,12 +63,9 @@ describeWith(needs, 'a database with a remote copy', () => {
     expect(await lostCommits(hosts, two)).toEqual([]);
   });
 
-  test('a pooler can be added while a site is down', STORY, async () => {
+  test('a pooler can be added while a site is down', async () => {
     await hosts.say(two, START_PGBOUNCER);
-    const added = await hosts.say(
-      two,
-      `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
-    );
+    const added = await addPooler(hosts, two);
     expect(added).toContain(`the keeper at ${addresses[one]} does not answer`);
     await hosts.say(two, `grep -F host=${addresses[two]} ${INCLUDED}`);
   });

@@ -1,5 +1,6 @@
 /** TLS between the sites, pg_hba.conf and the console of PgBouncer, with real servers. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { admitDuring } from '../../lab/ring.ts';
 import { otherPostgres } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -9,18 +10,19 @@ import {
   CLIENT_LINE,
   lostCommits,
   makeDatabaseHosts,
+  needs,
   PATIENCE,
   setUpRing,
   sites,
   TABLES,
+  TIMING,
   untilStatus,
   type DatabaseHosts,
   type Name,
 } from './database-hosts.ts';
 import { atConsole, INCLUDED, PASSWORD_FILE, startPgBouncer } from './pgbouncer.ts';
+import { refusal, typeLines } from './stage.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'postgresql'] as const;
-const LONG = { timeout: 400_000 };
 const [one, two] = sites;
 const third = 'cluster3-node1';
 const TLS = '/etc/postgresql/tls';
@@ -31,7 +33,7 @@ const TRANSLATED = '192.168.22.200';
 const layouts = [
   {
     name: "Debian's version",
-    more: ['pgbouncer'],
+    isDebian: true,
     etc: '/etc/postgresql/15/main',
     data: '/var/lib/postgresql/15/main',
     create: 'pg_createcluster 15 main -o ssl=off -- --no-sync',
@@ -39,7 +41,7 @@ const layouts = [
   },
   {
     name: 'another version, with its configuration in the data directory',
-    more: ['pgbouncer', 'other-postgresql'],
+    isDebian: false,
     etc: '/var/lib/postgresql/own',
     data: '/var/lib/postgresql/own',
     create: `cd /; runuser -u postgres -- ${otherPostgres}/initdb -N -D /var/lib/postgresql/own -c unix_socket_directories=/run/postgresql -c wal_level=logical`,
@@ -51,22 +53,14 @@ const NEW_KEY = 'openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:
 const issue = (name: string, subject: string, more = '') =>
   `${NEW_KEY} -CA ca.crt -CAkey ca.key -subj /CN=${subject} -keyout ${name}.key -out ${name}.crt ${more}`;
 
-for (const { name, more, etc, data, create, start } of layouts)
-  describeWith([...needs, ...more], `TLS with ${name}`, () => {
+for (const { name, isDebian, etc, data, create, start } of layouts)
+  describeWith([...needs, isDebian ? 'pgbouncer' : 'other-postgresql'], `TLS with ${name}`, () => {
     let hosts: DatabaseHosts;
     /** Its key and its certificate. */
     let authority: string;
+    // What does not depend on the layout is tested with only one of them.
+    const [withDebian, withOther] = isDebian ? [test, () => undefined] : [() => undefined, test];
     const place = `--pgdata ${data}`;
-    const refusal = async (host: Name, line: string): Promise<string> => {
-      const { code, stderr } = await hosts.run(host, line);
-      expect(code, stderr).toBe(1);
-      return stderr.replaceAll(/\s+/g, ' ');
-    };
-    const type = async (title: string) => {
-      expect(tlsSection(title)).not.toEqual([]);
-      for (const { host, command } of tlsSection(title))
-        await hosts.say(host, command.replace('sudo ', ''));
-    };
     const ready = (site: Name) => untilStatus(hosts, site, /\(ready, in sync\)/);
     const untilSql = (site: Name, query: string, expected: string) =>
       waitUntil(
@@ -102,28 +96,28 @@ for (const { name, more, etc, data, create, start } of layouts)
 
     beforeAll(async () => {
       hosts = await makeDatabaseHosts(third);
-      for (const site of [...sites, third] as const)
+      for (const site of isDebian ? sites : ([...sites, third] as const))
         await hosts.say(
           site,
           `${create} && echo '${CLIENT_LINE}' >>${etc}/pg_hba.conf && ${start}`,
         );
       await hosts.sql(one, TABLES);
       authority = await hosts.say(one, `${NEW_KEY} -subj /CN=authority -keyout - 2>/dev/null`);
-      await setUpRing(hosts, 'expire=30 renewal-freq=5 timeout=1 retries=3');
+      await setUpRing(hosts, TIMING);
       await hosts.say(
         two,
         `set -- $(ip route show default); ip address add ${SOURCE}/24 dev $5 && ip route replace default via $3 src ${SOURCE}`,
       );
-    }, LONG.timeout);
-    afterAll(() => hosts.dispose(), LONG.timeout);
+    });
+    afterAll(() => hosts.dispose());
 
-    test('the setup respects the rules of the operator, and says what it opens', LONG, async () => {
+    withDebian('the setup respects the rules of the operator, and says what it opens', async () => {
       for (const [rule, reason] of [
         ['hostnossl all app all trust', 'would change the clients'],
         ['host replication all all reject', `rejects the role geobooth from ${addresses[two]}`],
       ]) {
         await hosts.say(one, `echo '${rule}' >>${etc}/pg_hba.conf`);
-        expect(await refusal(one, `geo postgres primary db ${place}`)).toContain(reason);
+        expect(await refusal(hosts, one, `geo postgres primary db ${place}`)).toContain(reason);
         await hosts.say(one, `sed -i '$d' ${etc}/pg_hba.conf`);
       }
       expect(await hosts.say(one, `geo postgres primary db ${place} --dry-run`)).toMatch(
@@ -131,7 +125,7 @@ for (const { name, more, etc, data, create, start } of layouts)
       );
     });
 
-    test('a new database replicates over TLS, only between its sites', LONG, async () => {
+    test('a new database replicates over TLS, only between its sites', async () => {
       await hosts.say(one, `geo postgres primary db ${place}`);
       expect(await hosts.say(two, `geo postgres standby db ${place} --replace-data`)).not.toContain(
         'warning',
@@ -145,10 +139,10 @@ for (const { name, more, etc, data, create, start } of layouts)
       expect(new Set(await Promise.all(keys)).size).toBe(2);
       const login = `psql -w 'host=${addresses[one]} user=geobooth dbname=postgres' -c select`;
       expect((await hosts.run('client', login)).stderr).toContain('pg_hba.conf rejects');
-      expect(await refusal(one, 'geo postgres config db ssl=off')).toContain('must stay on');
+      expect(await refusal(hosts, one, 'geo postgres config db ssl=off')).toContain('must stay on');
     });
 
-    test("another role with the standby's name does not count as the standby", LONG, async () => {
+    withDebian("another role with the standby's name does not count as the standby", async () => {
       const taken = await hosts.sql(one, 'select upper(application_name) from pg_stat_replication');
       await hosts.say(
         one,
@@ -165,12 +159,12 @@ for (const { name, more, etc, data, create, start } of layouts)
       await ready(one);
     });
 
-    test('a site behind NAT is admitted once the operator allows it', LONG, async () => {
+    withOther('a site behind NAT is admitted once the operator allows it', async () => {
       await hosts.say(
         two,
         `set -- $(ip route show default); ip address add ${TRANSLATED}/24 dev $5`,
       );
-      await type('Who is admitted');
+      await typeLines(hosts, tlsSection('Who is admitted'));
       await hosts.say(
         two,
         'nft -f -',
@@ -186,24 +180,24 @@ for (const { name, more, etc, data, create, start } of layouts)
       await ready(one);
     });
 
-    test("the operator's authority is required only once all sites fit it", LONG, async () => {
+    test("the operator's authority is required only once all sites fit it", async () => {
       await move(two);
       const secure = `geo postgres secure db --tls-ca ${TLS}/ca.crt`;
-      expect(await refusal(one, secure)).toContain('has no certificate from');
+      expect(await refusal(hosts, one, secure)).toContain('has no certificate from');
       for (const site of sites) await installCertificates(site, addresses[one]);
       for (const site of sites) await untilSql(site, 'show ssl_cert_file', `${TLS}/server.crt`);
       await hosts.say(one, `test ! -e ${data}.geobooth/tls.conf`);
-      expect(await refusal(one, secure)).toContain(`does not name ${addresses[two]}`);
+      expect(await refusal(hosts, one, secure)).toContain(`does not name ${addresses[two]}`);
       await installCertificates(two, addresses[two]);
       await hosts.sql(two, 'select pg_reload_conf()');
-      await type('Use your own authority');
+      await typeLines(hosts, tlsSection('Use your own authority'));
       await untilSql(two, SENDERS, `${addresses[one]}|t|/CN=geobooth`);
       expect(await hosts.say(one, `cat ${data}.geobooth/service.conf`)).toContain(
         'sslmode=verify-full',
       );
     });
 
-    test('a ring file has the same options', LONG, async () => {
+    withDebian('a ring file has the same options', async () => {
       await ready(two);
       const file = await hosts.say(one, 'geo export 2>/dev/null');
       expect(file).toContain(`tls-ca: ${TLS}/ca.crt`);
@@ -216,24 +210,19 @@ for (const { name, more, etc, data, create, start } of layouts)
       for (const site of sites) expect(await admitted(site)).toContain('198.51.100.7/32');
     });
 
-    test(
-      'after a failover, the former primary is rewound with the certificates',
-      LONG,
-      async () => {
-        await ready(two);
-        await hosts.cutPower(two);
-        await hosts.nextCommit(one);
-        await hosts.restorePower(two);
-        // The host has lost its second address.
-        await untilSql(one, SENDERS, `${addresses[two]}|t|/CN=geobooth`);
-        await ready(one);
-        expect(await lostCommits(hosts, one)).toEqual([]);
-      },
-    );
+    test('after a failover, the former primary is rewound with the certificates', async () => {
+      await ready(two);
+      await hosts.cutPower(two);
+      await hosts.nextCommit(one);
+      await hosts.restorePower(two);
+      // The host has lost its second address.
+      await untilSql(one, SENDERS, `${addresses[two]}|t|/CN=geobooth`);
+      await ready(one);
+      expect(await lostCommits(hosts, one)).toEqual([]);
+    });
 
-    test(
+    withDebian(
       'a console is reached over a socket or with a certificate, but not with MD5',
-      LONG,
       async () => {
         await startPgBouncer(hosts, two);
         const configure = async (lines: string) => {
@@ -245,7 +234,7 @@ for (const { name, more, etc, data, create, start } of layouts)
         const remove = (where: string) => hosts.say(two, `geo postgres pooler remove db ${where}`);
         await configure('host all all 0.0.0.0/0 md5');
         const withPassword = add(`127.0.0.1 --password-file ${PASSWORD_FILE}`);
-        expect(await refusal(two, withPassword)).toContain('--allow-weak-login');
+        expect(await refusal(hosts, two, withPassword)).toContain('--allow-weak-login');
         await hosts.say(two, `${withPassword} --allow-weak-login`);
         await remove('127.0.0.1');
         await hosts.say(two, add('/run/postgresql'));
@@ -259,28 +248,22 @@ for (const { name, more, etc, data, create, start } of layouts)
         );
         await configure('hostssl all all 0.0.0.0/0 cert');
         const files = `--tls-ca ${TLS}/ca.crt --tls-cert ${TLS}/console.crt --tls-key ${TLS}/console.key`;
-        expect(await refusal(two, add(`127.0.0.1 ${files}`))).toContain('altnames');
+        expect(await refusal(hosts, two, add(`127.0.0.1 ${files}`))).toContain('altnames');
         await hosts.say(two, add(`${addresses[two]} ${files}`));
         await remove(addresses[two]);
       },
     );
 
-    test('a site that was down admits a new site, and a removed one is cut off', LONG, async () => {
+    withOther('a site that was down admits a new site, and a removed one is cut off', async () => {
       const senders = (...from: string[]) =>
         from.map((address) => `${address}|t|/CN=geobooth`).join('\n');
-      const invitation = "grep -oE 'geobooth[0-9]\\.\\S+' /run/adding";
+      await move(two);
       await installCertificates(third, addresses[third]);
-      await Promise.all([
-        hosts.say(
-          two,
-          `set -o pipefail; geo booth member add site ${addresses[third]} 2>&1 | tee /run/adding`,
-        ),
-        waitUntil('the invitation', () => hosts.say(two, `${invitation} -m 1`), PATIENCE).then(
-          (text) => hosts.say(third, 'geo join', text),
-        ),
-      ]);
+      await admitDuring(hosts, [two, `geo booth member add site ${addresses[third]}`], [third]);
       await hosts.cutPower(one);
-      expect(await refusal(two, 'geo postgres secure db')).toContain(`${addresses[one]} is down`);
+      expect(await refusal(hosts, two, 'geo postgres secure db')).toContain(
+        `${addresses[one]} is down`,
+      );
       await hosts.say(third, `geo postgres standby db ${place} --replace-data`);
       await hosts.restorePower(one);
       await untilSql(two, SENDERS, senders(addresses[one], addresses[third]));
@@ -293,7 +276,7 @@ for (const { name, more, etc, data, create, start } of layouts)
         expect(await admitted(site)).not.toContain(`${addresses[third]}/32`);
     });
 
-    test('a release removes the lines and the policy', LONG, async () => {
+    test('a release removes the lines and the policy', async () => {
       await hosts.say(one, 'geo postgres release db');
       expect(
         (await hosts.run(one, `grep geobooth ${etc}/pg_hba.conf ${etc}/postgresql.conf`)).stdout,

@@ -7,81 +7,57 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
 import {
   installDebianClusters,
-  lostCommits,
   makeDatabaseHostsWithDisks,
+  needsWithDisks,
   PATIENCE,
+  protectDatabase,
   setUpRing,
   sites,
-  twoPrimariesMs,
   untilStatus,
   type Name,
 } from './database-hosts.ts';
+import { expectNoLoss } from './stage.ts';
+import { install, untilNewKeeper, serverStarts, UPGRADE_TIMING } from './earlier-release.ts';
 
-const needs = [
-  'linux',
-  'root',
-  'namespaces',
-  'loop-devices',
-  'geobooth-build',
-  'postgresql',
-] as const;
 const [one, two] = sites;
 const ROTATE = 'geo postgres rotate-password db';
-const HOME = '/usr/lib/geobooth-under-test';
 
 const releases = ['0.1.0-third', '0.6.0'] as const;
 
-describeWith(needs, 'a database of an earlier release', () => {
+describeWith(needsWithDisks, 'a database of an earlier release', () => {
   // The first build of a release may install its dependencies, which takes minutes.
   for (const release of releases) beforeAll(async () => void (await buildRelease(release)));
 
   test.each(releases)(
     '%s is upgraded without a restart, a copy or a mark, and moves between releases',
-    { timeout: 600_000 },
     async (release) => {
       const [old, hosts] = [await buildRelease(release), await makeDatabaseHostsWithDisks()];
       onTestFinished(() => hosts.dispose());
-      const install = (host: Name, programs: string) =>
-        hosts.say(
-          host,
-          `cp -a ${programs} ${HOME}.new && { [ ! -e ${HOME} ] || mv ${HOME} ${HOME}.old; } && mv ${HOME}.new ${HOME} && ln -sf ${HOME}/{geo,boothd,booth} /usr/local/sbin`,
-        );
       const inSync = () => untilStatus(hosts, one, /\(ready, in sync\)/);
       const replication = () =>
         hosts.sql(one, 'select pid, sync_state, pg_conf_load_time() from pg_stat_replication');
-      const starts = () =>
-        Promise.all(sites.map((site) => hosts.sql(site, 'select pg_postmaster_start_time()')));
       const hasFloors = release !== '0.1.0-third';
       const upgrade = async (host: Name) => {
-        const before = [await replication(), await starts()];
-        await install(host, distDirectory);
-        if (host !== 'arbitrator-node')
-          await waitUntil(
-            'the new keeper',
-            () =>
-              hosts.say(
-                host,
-                'cd /run/resource-agents && [ -s geobooth-postgres-*.supervisor ] && grep -E "primary|standby" geobooth-postgres-*.state',
-              ),
-            PATIENCE,
-          );
-        if (host !== 'arbitrator-node')
+        const before = [await replication(), await serverStarts(hosts)];
+        await install(hosts, host, distDirectory);
+        if (host !== 'arbitrator-node') {
+          await untilNewKeeper(hosts, host);
           await waitUntil(
             'the record of the owner',
             () => hosts.say(host, 'grep \'"user":"postgres"\' /var/lib/geobooth/.owners/*.json'),
             PATIENCE,
           );
+        }
         await hosts.say(host, 'geo booth restart');
         await inSync();
         const logs = 'geo history | tail -n 30; tail -n 20 /var/lib/postgresql/*/*/keeper.log';
-        const after = [await replication(), await starts()];
+        const after = [await replication(), await serverStarts(hosts)];
         expect(after, (await hosts.run(one, logs)).stdout).toEqual(before);
       };
-      for (const host of hostNames) await install(host, old);
+      for (const host of hostNames) await install(hosts, host, old);
       await installDebianClusters(hosts);
-      await setUpRing(hosts, 'expire=40 renewal-freq=5 timeout=1 retries=3');
-      await hosts.say(one, 'geo postgres primary db');
-      await hosts.say(two, 'geo postgres standby db --replace-data');
+      await setUpRing(hosts, UPGRADE_TIMING);
+      await protectDatabase(hosts);
       await hosts.startWriter();
       await upgrade(two);
       expect((await hosts.run(two, ROTATE)).stderr).toMatch(/192\.168\.11\.100[^]*release-differs/);
@@ -111,8 +87,7 @@ describeWith(needs, 'a database of an earlier release', () => {
       expect(await inSync()).not.toContain('restart');
       await hosts.cutPower(one);
       await hosts.nextCommit(two);
-      expect(await lostCommits(hosts, two)).toEqual([]);
-      expect(twoPrimariesMs(hosts.writes())).toBe(0);
+      await expectNoLoss(hosts, two);
     },
   );
 });

@@ -21,7 +21,6 @@ const LONG_RECORD =
 describeWith(['linux', 'root', 'postgresql', 'other-postgresql'], 'WAL from another site', () => {
   test.each(['/usr/lib/postgresql/15/bin', otherPostgres])(
     'is replayed by %s, across segments and timelines',
-    { timeout: 240_000 },
     async (bindir) => {
       const directory = await makeTemporaryDirectory('transfer');
       await runCommand('chown', ['postgres:', directory.path]);

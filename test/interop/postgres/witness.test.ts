@@ -1,54 +1,46 @@
-/** The faults of `failover.test.ts`, with a witness in place of the arbitrator. */
-import { afterAll, beforeAll, test } from 'vitest';
+/** The faults in which the third vote decides, with a witness in place of the arbitrator. */
+import { afterAll, beforeAll } from 'vitest';
+import { holder, repaired } from '../../lab/faults.ts';
+import { playOrdeal } from '../../lab/ordeal.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { STORE_HOST, type HostedStore } from '../chapter/store-host.ts';
-import { makeDatabaseHostsWithDisks, type DatabaseHosts } from './database-hosts.ts';
-import { faults, furtherFaults, type Fault } from './faults.ts';
-import { ordealOf } from './ordeal.ts';
+import type { HostedStore } from '../chapter/store-host.ts';
+import {
+  makeDatabaseHostsWithDisks,
+  needsWithDisks,
+  type DatabaseHosts,
+} from './database-hosts.ts';
+import { chosen, faults } from './faults.ts';
+import { databaseOn } from './stage.ts';
 import { setUpWithWitness } from './witness-setup.ts';
 
-const needs = [
-  'linux',
-  'root',
-  'namespaces',
-  'loop-devices',
-  'nft',
-  'geobooth-build',
-  'postgresql',
-  's3-store',
-] as const;
-const STORY = { timeout: 400_000 };
-/** Those in which the vote of the witness decides. `GEOBOOTH_POSTGRES_FAULTS=all` runs the others too. */
-const DECISIVE = /^a power cut|cut off|standby is lost|then a power cut|link between/;
-const isAll = process.env['GEOBOOTH_POSTGRES_FAULTS'] === 'all';
-
-describeWith(needs, 'PostgreSQL with a witness', () => {
+describeWith([...needsWithDisks, 's3-store'], 'PostgreSQL with a witness', () => {
   let hosts: DatabaseHosts;
   let store: HostedStore;
-  let ordeal: ReturnType<typeof ordealOf>;
-  const storeReboots: Fault = async (_, primary) => {
-    await hosts.cutPower(STORE_HOST);
-    await hosts.nextCommit(primary);
-    await hosts.restorePower(STORE_HOST);
-    await store.start();
-    return primary;
-  };
-  const all = Object.entries({
-    ...faults,
-    ...furtherFaults,
-    'the arbitrator reboots': storeReboots,
-  });
 
   beforeAll(async () => {
     hosts = await makeDatabaseHostsWithDisks();
-    ordeal = ordealOf(hosts);
     store = await setUpWithWitness(hosts);
     await hosts.startWriter();
-    await ordeal.expectNoHarm();
-  }, STORY.timeout);
-  afterAll(() => hosts.dispose(), STORY.timeout);
+  });
+  afterAll(() => hosts.dispose());
 
-  test.each(all.filter(([name]) => isAll || DECISIVE.test(name)))('%s', STORY, (name, fault) =>
-    ordeal.suffer(name, fault),
-  );
+  const { 'the arbitrator reboots': reboot, ...others } = faults;
+  playOrdeal({
+    subject: () => databaseOn(hosts, { hasWitness: true }),
+    trials: chosen(
+      faults,
+      'a power cut',
+      'the holder is cut off while clients still reach it',
+      'the standby is lost, and returns',
+      'replication is broken, then a power cut',
+      'the link between the sites is cut',
+    ),
+    searched: {
+      ...others,
+      'the store reboots': {
+        steps: [repaired(...reboot.steps), () => store.start()],
+        endsAt: holder,
+      },
+    },
+  });
 });

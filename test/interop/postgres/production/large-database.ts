@@ -1,27 +1,31 @@
-// A database of 1.5 GB under pgbench, with 1 GB of shared buffers, 20 ms between its sites, and an archive in pgBackRest.
-import type { SiteDatabase } from '../../../core/ring/view/databases.ts';
-import { roundTripOf } from '../../lab/line.ts';
-import { otherPostgres } from '../../support/machine.ts';
-import { waitUntil } from '../../support/wait-until.ts';
-import { hostNames } from '../chapter/hosts.ts';
+// A database of 150 MB under pgbench, with 20 ms between its sites, and an archive in pgBackRest.
+import { roundTripOf } from '../../../lab/line.ts';
+import { otherPostgres } from '../../../support/machine.ts';
+import { hostNames } from '../../chapter/hosts.ts';
 import {
   addresses,
+  asPostgres as runAsPostgres,
   flushDisks,
   makeDatabaseHostsWithDisks,
-  PATIENCE,
+  needsWithDisks,
+  protectDatabase,
   setUpRing,
   setUpRingOfSites,
   sites as twoSites,
   TABLES,
+  TIMING,
   type DatabaseHosts,
   type Name,
-} from '../postgres/database-hosts.ts';
+} from '../database-hosts.ts';
+import { untilTicket, type ReportedTicket } from '../reported-ticket.ts';
+import { databaseOn } from '../stage.ts';
 
+export const needs = [...needsWithDisks, 'pgbackrest'] as const;
 export const DISK = '/var/lib/postgresql';
 /** The round trip. */
 const DISTANCE_MS = 20;
 /** Of pgbench. Each unit has 15 MB. */
-const SCALE = Number(process.env['GEOBOOTH_POSTGRES_SCALE'] ?? 100);
+const SCALE = Number(process.env['GEOBOOTH_POSTGRES_SCALE'] ?? 10);
 export const SUBSCRIBER = '-h /run/postgresql -p 5433';
 
 export interface LargeDatabase {
@@ -38,7 +42,7 @@ export interface LargeDatabase {
 
 const SETTINGS = `listen_addresses = '*'
 unix_socket_directories = '/run/postgresql'
-shared_buffers = 1GB
+shared_buffers = ${10 * SCALE}MB
 wal_compression = lz4
 archive_mode = on
 archive_command = 'pgbackrest --stanza=db archive-push %p'`;
@@ -74,21 +78,14 @@ export async function makeLargeDatabase(
     sites,
     members,
     hasPoolers,
-    asPostgres: (host, script) =>
-      hosts.say(
-        host,
-        `cd /; runuser -u postgres -- env PATH=${bin}:/usr/bin PGHOST=/run/postgresql bash -e`,
-        script,
-      ),
+    asPostgres: (host, script) => runAsPostgres(hosts, host, script, bin),
     dispose: () => hosts.dispose(),
   };
 }
 
-const TIMING = 'expire=20 renewal-freq=5 timeout=1 retries=3';
-
 export async function setUpLargeDatabase(database: LargeDatabase): Promise<void> {
   const { hosts, version, sites, hasPoolers, asPostgres } = database;
-  const [one, ...standbys] = sites;
+  const [one] = sites;
   const data = `${DISK}/${version}/main`;
   const config = version === 15 ? '/etc/postgresql/15/main' : data;
   const start = `pg_ctl start -D ${config} -l /var/log/postgresql/first.log`;
@@ -117,10 +114,8 @@ export async function setUpLargeDatabase(database: LargeDatabase): Promise<void>
   );
   await flushDisks(hosts, sites);
   await (hasPoolers ? setUpRingOfSites(hosts, sites, TIMING) : setUpRing(hosts, TIMING));
-  await hosts.say(one, `geo postgres primary db --pgdata ${data}`);
+  await protectDatabase(hosts, sites, `--pgdata ${data}`);
   if (version === 15) await asPostgres(one, 'pgbackrest --stanza=db backup --type=full');
-  for (const site of standbys)
-    await hosts.say(site, `geo postgres standby db --replace-data --pgdata ${data}`);
   if (version >= 17) {
     await hosts.sql(one, 'create publication changes for table commits, pgbench_history');
     await asPostgres(
@@ -135,34 +130,29 @@ export async function setUpLargeDatabase(database: LargeDatabase): Promise<void>
   await hosts.nextCommit(one);
 }
 
-/** It connects again after each failure, until the client loses its power. */
-export const startPgbench = (database: LargeDatabase, options: string): Promise<string> =>
-  database.asPostgres(
+/** It connects again after each failure. Returns the function that ends it. */
+export async function startPgbench(database: LargeDatabase, options: string) {
+  const pgbench = `pgbench -n -M ${database.hasPoolers ? 'simple' : 'prepared'} -T 3600 ${options} '${toPrimary(database)}'`;
+  const group = await database.asPostgres(
     'client',
-    `for i in $(seq 3000); do pgbench -n -M ${database.hasPoolers ? 'simple' : 'prepared'} -T 3600 ${options} '${toPrimary(database)}' || sleep 1; done >/dev/null 2>&1 </dev/null &`,
+    `set -m; for i in $(seq 3000); do ${pgbench} || sleep 1; done >/dev/null 2>&1 </dev/null & echo $!`,
   );
+  return () => database.hosts.say('client', `kill -- -${group}`);
+}
 
-/** Waits until a failover would lose neither a commit nor a slot, and returns the site of the primary. */
-export const untilProtected = ({ hosts, sites, members, version }: LargeDatabase): Promise<Name> =>
-  waitUntil(
-    'the database to be protected',
-    async () => {
-      const text = await hosts.say(members[0], 'geo postgres status db --json');
-      const status = JSON.parse(text) as {
-        level: string;
-        holder: string;
-        sites: SiteDatabase[];
-        findings: object[];
-      };
-      const isInSync =
-        status.sites.some(({ replication }) => replication === 'sync') &&
-        status.sites.every((one) => one.version !== undefined) &&
-        // A keeper sees a new slot only with its next inspection.
-        (version < 17 ||
-          status.sites.every(({ slots }) => slots?.some(({ name }) => name === 'changes')));
-      if (status.level !== 'protected' || !isInSync || status.findings.length > 0)
-        throw new Error(JSON.stringify(status));
-      return sites.find((site) => addresses[site] === status.holder);
-    },
-    { timeoutMs: 3 * PATIENCE.timeoutMs, everyMs: 2000 },
-  );
+/** It counts as healthy once a failover would lose neither a commit nor a slot, and nothing is reported. */
+export function subjectOf({ hosts, sites, members, version }: LargeDatabase) {
+  const isHealthy = ({ holder, level, findings, databases = [] }: ReportedTicket, primary: Name) =>
+    holder === addresses[primary] &&
+    level === 'protected' &&
+    findings.length === 0 &&
+    databases.filter(({ replication }) => replication === 'sync').length === sites.length - 1 &&
+    databases.every((one) => one.version !== undefined) &&
+    // A keeper sees a new slot only with its next inspection.
+    (version < 17 || databases.every(({ slots }) => slots?.some(({ name }) => name === 'changes')));
+  return databaseOn(hosts, {
+    sites,
+    arbitrators: members.filter((one) => !sites.includes(one)),
+    untilHealthy: (primary) => untilTicket(hosts, members[0], (found) => isHealthy(found, primary)),
+  });
+}

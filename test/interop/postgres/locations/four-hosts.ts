@@ -1,15 +1,14 @@
 // The ring of docs/examples/postgresql-locations.yaml, with a round trip of 20 ms between its locations.
 import { readFileSync } from 'node:fs';
-import { roundTripOf } from '../../lab/line.ts';
-import { buildRing } from '../../lab/ring.ts';
-import { waitUntil } from '../../support/wait-until.ts';
+import { roundTripOf } from '../../../lab/line.ts';
+import { buildRing } from '../../../lab/ring.ts';
 import {
   addresses,
   installDebianClusters,
   makeDatabaseHostsWithDisks,
-  PATIENCE,
   type Name,
-} from '../postgres/database-hosts.ts';
+} from '../database-hosts.ts';
+import { untilTicket } from '../reported-ticket.ts';
 
 export const hostOf = {
   'paris-1': 'cluster1-node1',
@@ -22,16 +21,6 @@ export const members: readonly Name[] = Object.values(hostOf);
 export const servers = members.slice(0, 4);
 export const [paris, lyon] = [servers.slice(0, 2), servers.slice(2)];
 export const locationOf = (site: Name): Name[] => (paris.includes(site) ? paris : lyon);
-
-export const needs = [
-  'linux',
-  'root',
-  'namespaces',
-  'loop-devices',
-  'nft',
-  'geobooth-build',
-  'postgresql',
-] as const;
 
 export type Replication = 'everywhere' | 'nearby';
 
@@ -46,33 +35,24 @@ export async function makeFourHosts() {
   const hosts = await makeDatabaseHostsWithDisks(members);
   await hosts.network.disturb(members, members, roundTripOf(20));
   await installDebianClusters(hosts, servers);
-  const explain = async (host: Name) =>
-    JSON.parse(await hosts.say(host, 'geo booth ticket explain db --json'));
   const apply = (file: string, options = '--force --replace-data'): Promise<string> =>
     buildRing(hosts, { members, file, options });
   /** Waits until all standbys are current, and status promises both failovers in the time of the file. */
   const untilHealthy = (primary: Name, replication: Replication) =>
-    waitUntil(
-      `a healthy ring around ${primary}`,
-      async () => {
-        const found = await explain(primary);
-        const { holder, copies, level, failover, locationFailover } = found;
-        const near = locationOf(primary).map((one): string => addresses[one]);
-        const isHealthy =
-          holder === addresses[primary] &&
-          level === 'protected' &&
-          copies.every(
-            ({ site, state, isBehind }) =>
-              !isBehind &&
-              state === (replication === 'everywhere' || near.includes(site) ? 'sync' : 'async'),
-          ) &&
-          failover.sites.every((one) => near.includes(one)) &&
-          locationFailover.sites.length === 2 &&
-          Math.max(failover.withinMs, locationFailover.withinMs) <= 10_000;
-        if (!isHealthy) throw new Error(JSON.stringify(found));
-        return found;
-      },
-      { ...PATIENCE, everyMs: 1500 },
-    );
-  return { hosts, apply, explain, untilHealthy, dispose: () => hosts.dispose() };
+    untilTicket(hosts, primary, (found) => {
+      const { holder, copies, level, failover, locationFailover } = found;
+      const near = locationOf(primary).map((one): string => addresses[one]);
+      const stateOf = (site: string) =>
+        replication === 'everywhere' || near.includes(site) ? 'sync' : 'async';
+      return (
+        holder === addresses[primary] &&
+        level === 'protected' &&
+        copies?.every(({ site, state, isBehind }) => !isBehind && state === stateOf(site)) ===
+          true &&
+        failover?.sites.every((one) => near.includes(one)) === true &&
+        locationFailover?.sites.length === 2 &&
+        Math.max(failover.withinMs ?? Infinity, locationFailover.withinMs ?? Infinity) <= 10_000
+      );
+    });
+  return { hosts, apply, untilHealthy, dispose: () => hosts.dispose() };
 }
