@@ -175,26 +175,29 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
     await hosts.say(lyon, 'geo resource delete manual');
   });
 
-  // test/slow/apply-steps.test.ts kills simulated runs in every step.
-  test.each([2, 4])('a run that is killed in step %i is finished by the next one', async (step) => {
-    const before = await service(paris);
-    ring.save(
-      `${text}  t${step}: { failover: 40s, start-at: lyon, resources: [{ name: r${step}, agent: ocf:geobooth:dummy }] }\nsettings: { check-listen: 1993${step} }\n`,
-    );
-    await hosts.say(
-      paris,
-      `geo apply ${RING_FILE} --prune --force >/run/said 2>&1 & timeout 120 sh -c 'until grep -q "step ${step}:" /run/said; do sleep 0.05; done' && kill -9 $!`,
-    );
-    await untilSaid(hosts, paris, `geo diff ${RING_FILE}; test $? != 2`);
-    expect((await ring.apply(lyon, '--prune --force')).services).toMatchObject([
-      { level: 'protected' },
-      { level: 'protected' },
-    ]);
-    await ring.diff(paris, 0);
-    for (const host of [paris, lyon, cloud])
-      await hosts.say(host, 'test ! -e /var/lib/geobooth/booth/probation');
-    expect(await service(paris)).toBe(before);
-  });
+  // One step of each kind: booth.conf, the settings of a host, and the resources of a site.
+  test.each([1, 4, 6])(
+    'a run that is killed in step %i is finished by the next one',
+    async (step) => {
+      const before = await service(paris);
+      ring.save(
+        `${text}  t${step}: { failover: 40s, start-at: lyon, resources: [{ name: r${step}, agent: ocf:geobooth:dummy }] }\nsettings: { check-listen: 1993${step} }\n`,
+      );
+      await hosts.say(
+        paris,
+        `geo apply ${RING_FILE} --prune --force >/run/said 2>&1 & timeout 120 sh -c 'until grep -q "step ${step}:" /run/said; do sleep 0.05; done' && kill -9 $!`,
+      );
+      await untilSaid(hosts, paris, `geo diff ${RING_FILE}; test $? != 2`);
+      expect((await ring.apply(lyon, '--prune --force')).services).toMatchObject([
+        { level: 'protected' },
+        { level: 'protected' },
+      ]);
+      await ring.diff(paris, 0);
+      for (const host of [paris, lyon, cloud])
+        await hosts.say(host, 'test ! -e /var/lib/geobooth/booth/probation');
+      expect(await service(paris)).toBe(before);
+    },
+  );
 
   test('a secret reaches the sites, and is neither printed nor logged', async () => {
     await hosts.say(paris, 'umask 077; echo planted-secret >/etc/booth/secret');

@@ -1,6 +1,7 @@
 /** A service that may be killed at the deadline, and one that keeps crashing. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
+import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { untilReported, untilSaid } from '../../lab/until.ts';
 import { testWith } from '../../support/requirements.ts';
@@ -8,11 +9,14 @@ import { arbitrator, labNeeds, one, two } from '../chapter/hosts.ts';
 import { DAEMON_PID, hostsOfTest, setUpRing, untilUpAt } from '../chapter/service-ring.ts';
 import { history, runRecordedService, sitesOfRuns, untilRecorded } from './records.ts';
 
+/** The holder counts a lease of 30 s as this much, because its clock may be slow. */
+const LEASE_MS = 30_000 * (1 - MAX_DRIFT);
+
 /** The outage begins shortly before a renewal, when the least of the lease is left. */
 async function outage(hosts: Lab, cut: readonly string[]): Promise<void> {
-  const isRenewed = ({ tickets }) => tickets[0].leaseLeftMs > 27_000;
+  const isRenewed = ({ tickets }) => tickets[0].leaseLeftMs > LEASE_MS - 3000;
   const { tickets } = await untilReported(hosts, one, isRenewed);
-  await sleep(tickets[0].leaseLeftMs - 25_500);
+  await sleep(tickets[0].leaseLeftMs - (LEASE_MS - 4500));
   await Promise.all([...cut.map(hosts.network.cutOff), sleep(15_000)]);
   await hosts.network.heal();
 }
