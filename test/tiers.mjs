@@ -59,7 +59,7 @@ export const tiers = {
     interop: { folder: 'test/interop', workers: 3 },
     rings: { folder: 'test/interop/rings', workers: 1, maxConcurrency: 6 },
     chapter: { folder: 'test/interop/chapter', workers: 3 },
-    apply: { folder: 'test/interop/apply', workers: 2 },
+    apply: { folder: 'test/interop/apply', workers: 3 },
     edits: { folder: 'test/interop/edits', workers: 1 },
     evidence: { folder: 'test/interop/evidence', workers: 3 },
     advice: { folder: 'test/interop/advice', workers: 3 },

@@ -16,7 +16,8 @@ import {
   wipe,
 } from './ring-file.ts';
 
-const text = atLabAddresses(yamlOf('docs/ring-file.md'));
+/** The file as the tests so far have applied it. */
+let text = atLabAddresses(yamlOf('docs/ring-file.md'));
 const withResource = (name: string, fake: string) =>
   `${text}      - { name: ${name}, agent: ocf:pacemaker:Dummy, parameters: { fake: ${fake} }, operations: { stop: { timeout: 2s } } }\n`;
 
@@ -117,7 +118,8 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
 
   test('a restart needs --force, and the standby changes first', async () => {
     const before = await configurations();
-    ring.save(text.replaceAll('000', '001'));
+    text = text.replaceAll('000', '001');
+    ring.save(text);
     expect((await ring.diff(lyon, 1)).interruptions).toMatchObject([
       { place: 'paris', what: 'restart app' },
     ]);
@@ -128,19 +130,6 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
       expect.stringMatching(/paris$/),
     ]);
     expect(await service(paris)).toMatch(/^\d+ \S+ 1001$/);
-    ring.save(text);
-    await ring.apply(paris, '--force');
-  });
-
-  test('a service that was started by hand is stopped only with --force', async () => {
-    await hosts.say(lyon, 'touch /run/by-hand');
-    ring.save(withResource('extra', 'x, state: /run/by-hand'));
-    expect((await ring.apply(paris, '', 1)).codes).toEqual(['apply-interrupts']);
-    await hosts.say(lyon, 'test -e /run/by-hand');
-    expect((await ring.apply(paris, '--force')).services).toMatchObject([{ level: 'protected' }]);
-    await hosts.say(lyon, 'test ! -e /run/by-hand');
-    ring.save(text);
-    await ring.apply(paris, '--prune --force');
   });
 
   test('two runs at once do not mix', async () => {
@@ -158,6 +147,18 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
       expect(cib).toContain(`value="${states[0] === 'changed,changed' ? 'no' : '010'}"`);
   });
 
+  test('a secret reaches the sites, and is neither printed nor logged', async () => {
+    await hosts.say(paris, 'umask 077; echo planted-secret >/etc/booth/secret');
+    ring.save(withResource('extra', '{ file: secret }'));
+    const said = await hosts.say(
+      paris,
+      `exec 2>&1; geo diff ${RING_FILE} --json; geo apply ${RING_FILE} --force && geo export && cat /var/lib/geobooth/booth/*.log`,
+    );
+    expect(said).not.toContain('planted');
+    expect((await configurations())[1]).toContain('value="planted-secret"');
+    await ring.expectExportMatches(lyon);
+  });
+
   test('--prune removes only what geo apply has created', async () => {
     await hosts.say(
       lyon,
@@ -173,6 +174,15 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
     expect((await ring.diff(paris, 1)).summary).toEqual(['lyon: unlisted resource manual']);
     await ring.expectExportMatches(paris);
     await hosts.say(lyon, 'geo resource delete manual');
+  });
+
+  test('a service that was started by hand is stopped only with --force', async () => {
+    await hosts.say(lyon, 'touch /run/by-hand');
+    ring.save(withResource('extra', 'x, state: /run/by-hand'));
+    expect((await ring.apply(paris, '', 1)).codes).toEqual(['apply-interrupts']);
+    await hosts.say(lyon, 'test -e /run/by-hand');
+    expect((await ring.apply(paris, '--force')).services).toMatchObject([{ level: 'protected' }]);
+    await hosts.say(lyon, 'test ! -e /run/by-hand');
   });
 
   // One step of each kind: booth.conf, the settings of a host, and the resources of a site.
@@ -199,21 +209,9 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
     },
   );
 
-  test('a secret reaches the sites, and is neither printed nor logged', async () => {
-    await hosts.say(paris, 'umask 077; echo planted-secret >/etc/booth/secret');
-    ring.save(withResource('extra', '{ file: secret }'));
-    const said = await hosts.say(
-      paris,
-      `exec 2>&1; geo diff ${RING_FILE} --json; geo apply ${RING_FILE} --prune --force && geo export && cat /var/lib/geobooth/booth/*.log`,
-    );
-    expect(said).not.toContain('planted');
-    expect((await configurations())[1]).toContain('value="planted-secret"');
-    await ring.expectExportMatches(lyon);
+  test('a wiped site is protected again after invite, join and apply', async () => {
     ring.save(text);
     await ring.apply(paris, '--prune --force');
-  });
-
-  test('a wiped site is protected again after invite, join and apply', async () => {
     await wipe(hosts, paris);
     expect((await ring.apply(paris, '', 1)).codes).toEqual(['apply-conflict']);
     expect((await ring.diff(lyon, 2)).codes).toEqual(['host-offline']);

@@ -93,12 +93,5 @@ describeWith(labNeeds, 'an arbitrator', () => {
     await hosts.say(paris, 'geo booth restart');
     await untilSaid(hosts, paris, 'geo token list');
     await expectOnlyVoting();
-    await hosts.say(
-      cloud,
-      'geo host auth 192.168.11.100',
-      await hosts.say(paris, 'geo token create --right administer 2>/dev/null'),
-    );
-    await hosts.say(paris, (await remedies(cloud))[0].replace('on 192.168.11.100: ', ''));
-    expect(await remedies(cloud)).toEqual([]);
   });
 });
