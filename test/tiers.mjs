@@ -37,8 +37,9 @@ export const tiers = {
     },
     smoke: {
       folder: 'test/smoke',
-      workers: 3,
-      first: ['witness', 'upgrade', 'getting-started', 'postgres'],
+      // Its files mostly wait for leases.
+      workers: 5,
+      first: ['upgrade', 'getting-started', 'witness', 'postgres', 'pacemaker'],
     },
   },
   /** `npm run test:release`, in which each suite is a part. */
