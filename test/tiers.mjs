@@ -75,6 +75,6 @@ export const tiers = {
       workers: 3,
       globalSetup: 'test/packages/hosts/shared-folder.ts',
     },
-    machines: { folder: 'test/machines', workers: 1 },
+    machines: { folder: 'test/machines', workers: 3, globalSetup: 'test/machines/image.ts' },
   },
 };

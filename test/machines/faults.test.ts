@@ -1,174 +1,99 @@
-/** MariaDB on DRBD goes through twelve moves and faults in a random order, while a client writes. No operator acts. */
+/** MariaDB on DRBD goes through twelve moves and faults, while a client writes. No operator acts. */
 import { readFileSync } from 'node:fs';
-import { beforeAll, expect, test } from 'vitest';
-import { stream } from '../../site/simulation/engine/streams.ts';
-import { describeWith } from '../support/requirements.ts';
-import type { Machine, Network } from './machine.ts';
+import { expect, test } from 'vitest';
 import {
-  cutPower,
-  expectProtected,
-  expectSafe,
-  expectStopped,
-  protectService,
-  STEP_MS,
-  until,
-  untilCommits,
-  untilStatus,
-  useScene,
-  withoutDrbd,
-  type Scene,
-} from './scene.ts';
+  arbitrators,
+  byCommand,
+  commitAt,
+  cutOff,
+  holder,
+  inTurn,
+  move,
+  powerCut,
+  repaired,
+  standby,
+  type Fault,
+  type Role,
+  type Step,
+} from '../lab/faults.ts';
+import type { Host } from '../lab/host.ts';
+import { playOrdeal, type Trials } from '../lab/ordeal.ts';
+import { describeWith } from '../support/requirements.ts';
+import { dataFileOf, failDisk } from './machine.ts';
+import { protectService } from './page.ts';
+import { until, useScene, type DrbdStage } from './scene.ts';
+import { brokenLink, cutOffHolder, hostOf, servesAt, statusSays } from './steps.ts';
 
-type Fault = (scene: Scene, holder: Machine, standby: Machine) => Promise<unknown>;
+const failedDisk =
+  (who: Role): Fault =>
+  (stage) =>
+    failDisk(hostOf(who, stage));
 
-const move: Fault = async (scene, _, standby) => {
-  await scene.lab.cloud.say(`geo move shop ${standby.name}`);
-  await untilCommits(scene, standby);
-};
+const worksAlone = inTurn(statusSays(/UNPROTECTED/), commitAt(holder));
+const worksWithoutDisk = inTurn(
+  failedDisk(holder),
+  statusSays(/its disk has failed/),
+  commitAt(holder),
+);
 
-async function workAlone(scene: Scene, holder: Machine): Promise<void> {
-  await untilStatus(scene, /UNPROTECTED/);
-  await untilCommits(scene, holder);
-}
+const READ_STATE = 'read pid _ verdict _ </run/geobooth-drbd/r0@state';
+const hangingKeeper = byCommand(holder, `${READ_STATE}; kill -STOP $pid`);
+const hangingReplacement = byCommand(
+  holder,
+  `for _ in {1..500}; do ${READ_STATE}; [ $verdict = starting ] && break; sleep 0.2; done; [ $verdict = starting ] && kill -STOP $pid`,
+);
 
-const cutStandby =
-  (...networks: Network[]): Fault =>
-  async (scene, holder, standby) => {
-    await scene.lab.cut(standby, ...networks);
-    await workAlone(scene, holder);
-    await scene.lab.heal(standby, ...networks);
-  };
-
-const cutHolder: Fault = async (scene, holder, standby) => {
-  await scene.lab.cut(holder, 'ring', 'data');
-  await expectSafe(scene, await untilCommits(scene, standby));
-  await expectStopped(holder);
-  await scene.lab.heal(holder, 'ring', 'data');
-};
-
-const failHoldersDisk = async (scene: Scene, holder: Machine): Promise<void> => {
-  await holder.failDisk();
-  await untilStatus(scene, /its disk has failed/);
-  await untilCommits(scene, holder);
-};
-
-const faults: readonly (readonly [string, Fault])[] = [
-  ['a move', move],
-  [
-    'a move while a stray process has the device open',
-    async (scene, holder, standby) => {
-      await holder.say('setsid sleep 900 </dev/drbd0 &>/dev/null &');
-      await move(scene, holder, standby);
-    },
-  ],
-  ['a broken link', cutStandby('data')],
-  ['a cut-off standby', cutStandby('ring', 'data')],
-  ['a cut-off holder', cutHolder],
-  [
-    'a power cut at the holder',
-    async (scene, holder, standby) => {
-      await cutPower(scene, holder);
-      await expectSafe(scene, await untilCommits(scene, standby));
-      await holder.powerOn();
-    },
-  ],
-  [
-    'a power cut at the standby',
-    async (scene, holder, standby) => {
-      await cutPower(scene, standby);
-      await workAlone(scene, holder);
-      await standby.powerOn();
-    },
-  ],
-  [
-    'a failed disk at the holder',
-    async (scene, holder) => {
-      await failHoldersDisk(scene, holder);
-      await holder.repairDisk();
-    },
-  ],
-  [
-    'a failed disk at the standby',
-    async (scene, holder, standby) => {
-      await standby.failDisk();
-      await workAlone(scene, holder);
-      await standby.repairDisk();
-    },
-  ],
-  [
-    'a failed disk at the holder, and then a broken link',
-    async (scene, holder, standby) => {
-      await failHoldersDisk(scene, holder);
-      await scene.lab.cut(holder, 'data');
-      await expectSafe(scene, await untilCommits(scene, standby));
-      await holder.repairDisk();
-      await scene.lab.heal(holder, 'data');
-    },
-  ],
-  [
-    'a broken link while the keeper hangs, and then its replacement',
-    async (scene, holder, standby) => {
-      const readState = 'read pid _ verdict _ </run/geobooth-drbd/r0@state';
-      await holder.say(`${readState}; kill -STOP $pid`);
-      await scene.lab.cut(standby, 'data');
-      await holder.say(
-        `for _ in {1..200}; do ${readState}; [ $verdict = starting ] && break; sleep 0.5; done; [ $verdict = starting ] && kill -STOP $pid`,
-      );
-      await workAlone(scene, holder);
-      await scene.lab.heal(standby, 'data');
-    },
-  ],
-  [
-    'a split brain with a standby that is behind',
-    async (scene, holder, standby) => {
-      await scene.lab.cut(standby, 'data');
-      await workAlone(scene, holder);
-      await standby.say('drbdadm primary --force r0 && drbdadm secondary r0');
-      await scene.lab.heal(standby, 'data');
-      await until('DRBD to settle it', () =>
-        standby.say('dmesg | grep "Split-Brain detected, manually solved"'),
-      );
-    },
-  ],
-];
-
-const random = stream(Number(process.env['GEOBOOTH_MACHINES_SEED'] ?? 1), 'machines');
-const order = faults
-  .map((fault) => ({ fault, rank: random.next() }))
-  .toSorted((a, b) => a.rank - b.rank)
-  .map(
-    ({ fault: [title, fault] }, index) => [index < 6 ? 'first' : 'second', title, fault] as const,
+const splitBrain = byCommand(
+  standby,
+  'dmesg --clear && drbdadm primary --force r0 && drbdadm secondary r0',
+);
+const settlesSplitBrain: Step = (stage) =>
+  until('DRBD to settle the split brain', () =>
+    hostOf(standby, stage).say('dmesg | grep "Split-Brain detected, manually solved"'),
   );
 
-describeWith(['root', 'qemu'], 'random faults', () => {
-  const scene = useScene(withoutDrbd);
-  beforeAll(() => protectService(scene), STEP_MS);
+// The keeper waits longer each time before it attaches a disk that has failed recently, so those faults are far apart.
+const trials: Trials<DrbdStage> = {
+  'a failed disk at the holder': { steps: [worksWithoutDisk] },
+  'a failed disk at the standby': { steps: [failedDisk(standby), worksAlone] },
+  'a move': { steps: [move(standby, arbitrators)], endsAt: standby },
+  'a broken link': { steps: [brokenLink, worksAlone] },
+  'a cut-off standby': { steps: [cutOff(standby), worksAlone] },
+  'a cut-off holder': cutOffHolder,
+  'a power cut at the holder': { steps: [powerCut(holder), servesAt(standby)] },
+  'a move while a stray process has the device open': {
+    steps: [
+      byCommand(holder, 'setsid sleep 900 </dev/drbd0 &>/dev/null &'),
+      move(standby, arbitrators),
+    ],
+    endsAt: standby,
+  },
+  'a power cut at the standby': { steps: [powerCut(standby), worksAlone] },
+  'a failed disk at the holder, and then a broken link': {
+    steps: [worksWithoutDisk, brokenLink, servesAt(standby)],
+  },
+  'a broken link while the keeper hangs, and then its replacement': {
+    steps: [hangingKeeper, brokenLink, hangingReplacement, worksAlone],
+  },
+  'a split brain with a standby that is behind': {
+    steps: [repaired(brokenLink, worksAlone, splitBrain), settlesSplitBrain],
+  },
+};
 
-  test.each(order)(
-    '%s half: no commit is lost in %s',
-    { timeout: STEP_MS },
-    async (_, title, fault) => {
-      const holder = await untilCommits(scene);
-      const before = scene.client.commits.length;
-      await fault(scene, holder, scene.lab.otherThan(holder));
-      await expectProtected(scene);
-      const times = scene.client.commits.slice(before - 1).map(({ atMs }) => atMs);
-      const pauseMs = Math.max(...times.slice(1).map((atMs, index) => atMs - (times[index] ?? 0)));
-      console.log(
-        `${title}: no commit for ${(pauseMs / 1000).toFixed(0)} s; so far ${String(scene.client.commits.length)} commits, and green without one for at most ${(scene.greenMs / 1000).toFixed(0)} s`,
-      );
-    },
-  );
+describeWith(['root', 'user-mode-linux'], 'faults', () => {
+  const scene = useScene();
 
-  test('after either half, both disks have the same bytes', { timeout: STEP_MS }, async () => {
-    const holder = await untilCommits(scene);
-    await scene.lab.cloud.say(`geo revoke shop ${holder.name}`);
-    await until('the demotion', () => holder.say('grep ro:Secondary/Secondary /proc/drbd'));
-    const bytes = 1024 * Number(await holder.say("awk '/drbd0/ { print $3 }' /proc/partitions"));
-    const [one, other] = scene.lab.sites.map(({ dataDisk }) =>
-      readFileSync(dataDisk).subarray(0, bytes),
-    );
+  test('geo drbd protect starts the service', () => protectService(scene));
+
+  playOrdeal({ trials, subject: () => scene });
+
+  test('afterwards, both disks have the same bytes', async () => {
+    const last = hostOf(holder, await scene.settle());
+    await scene.cloud.say(`geo revoke shop ${last.name}`);
+    await until('the demotion', () => last.say('grep ro:Secondary/Secondary /proc/drbd'));
+    const bytes = 1024 * Number(await last.say("awk '/drbd0/ { print $3 }' /proc/partitions"));
+    const dataOf = (site: Host) => readFileSync(dataFileOf(site)).subarray(0, bytes);
     expect(bytes).toBeGreaterThan(0);
-    expect(one?.equals(other ?? Buffer.of())).toBe(true);
+    expect(dataOf(scene.paris).equals(dataOf(scene.lyon))).toBe(true);
   });
 });

@@ -1,22 +1,11 @@
 /** LINBIT's agent with geobooth's handler, at an embedded site and at a Pacemaker site. */
 import { expect, test } from 'vitest';
+import { expectNoHarm, suffer } from '../lab/ordeal.ts';
 import { describeWith } from '../support/requirements.ts';
-import {
-  expectProtected,
-  expectSafe,
-  expectStopped,
-  bareTicket,
-  prepareDisks,
-  put,
-  serverAt,
-  STEP_MS,
-  type,
-  until,
-  untilCommits,
-  untilStatus,
-  useScene,
-  withoutDrbd,
-} from './scene.ts';
+import { prepareDisks, put, restoreRing, type } from './page.ts';
+import { withoutDrbd } from './rings.ts';
+import { serverAt, until, untilStatus, useScene } from './scene.ts';
+import { cutOffHolder } from './steps.ts';
 
 const COROSYNC = `totem {
   version: 2
@@ -36,57 +25,62 @@ nodelist {
   }
 }`;
 
-/** The agent is a large shell script, and so is slow under emulation. */
-const ringFile = withoutDrbd.replace('expire: 250', 'expire: 300\n    start-at: paris').replace(
-  '    resources:\n',
-  `    resources:
+/**
+ * Pacemaker's tools and the agents start many processes, so all that calls them is rare: the renewals, each of which makes Pacemaker
+ * plan again, and the monitors, of which Pacemaker's site would otherwise get one for the stopped file system every 11 s.
+ */
+const ringFile = withoutDrbd
+  .replace(
+    /expire: [^]*retries: 3/,
+    ['expire: 100', 'renewal-freq: 20', 'timeout: 4', 'retries: 3', 'start-at: paris'].join(
+      '\n    ',
+    ),
+  )
+  .replace(/monitor: ({.*?})/, 'monitor: [$1, { interval: 61s, timeout: 60s, role: Stopped }]')
+  .replace(
+    '    resources:\n',
+    `    resources:
       - name: disk
         agent: ocf:linbit:drbd
         parameters: { drbd_resource: r0 }
         clone: { promotable: true, notify: true }
         operations:
-          demote: { timeout: 15s }
-          stop: { timeout: 15s }
+          demote: { timeout: 10s }
+          stop: { timeout: 10s }
           notify: { timeout: 10s }
           monitor: [{ interval: 30s, timeout: 90s, role: Promoted }, { interval: 31s, timeout: 90s, role: Unpromoted }]
 `,
-);
+  );
 
-describeWith(['root', 'qemu'], "LINBIT's agent", () => {
-  const scene = useScene(bareTicket, (site) => (site === 'lyon' ? 'cluster = pacemaker\n' : ''));
+describeWith(['root', 'user-mode-linux'], "LINBIT's agent", () => {
+  const scene = useScene();
 
-  test('is not called ready without the handler', { timeout: STEP_MS }, async () => {
-    const { paris, lyon } = scene.lab;
+  test('is not called ready without the handler', async () => {
+    const { paris, lyon } = scene;
     await put(lyon, '/etc/corosync/corosync.conf', COROSYNC);
     await lyon.say('systemctl start pacemaker');
     await until('Pacemaker', () => lyon.say('crm_attribute --name stonith-enabled --update false'));
-    await lyon.say('systemctl reset-failed; systemctl restart booth@booth');
-    await prepareDisks(scene);
+    await Promise.all([
+      prepareDisks(scene),
+      restoreRing(scene, 'onlyMembers', { lyon: 'cluster = pacemaker' }),
+    ]);
     await paris.say('drbdadm secondary r0');
     await put(paris, 'ring.yaml', ringFile);
-    await paris.say('geo apply ring.yaml', STEP_MS);
-    await untilCommits(scene, paris);
-    await untilStatus(scene, /^shop up at paris[^]*UNPROTECTED[^]*geo drbd protect shop r0/);
+    await paris.say('geo apply ring.yaml');
+    await scene.ledger.nextCommit([paris.address]);
+    await untilStatus(scene.lab, /^shop up at paris[^]*UNPROTECTED[^]*geo drbd protect shop r0/);
   });
 
-  test('gets the handler while the service runs', { timeout: STEP_MS }, async () => {
-    const server = await serverAt(scene.lab.paris);
+  test('gets the handler while the service runs', async () => {
+    const server = await serverAt(scene.paris);
     await type(scene, 'Protect an existing resource');
-    await expectProtected(scene);
-    expect(await serverAt(scene.lab.paris)).toBe(server);
+    await expectNoHarm(scene);
+    expect(await serverAt(scene.paris)).toBe(server);
   });
 
-  test.each(['paris', 'lyon'] as const)(
-    'stops at %s when that holder is cut off',
-    { timeout: STEP_MS },
-    async (name) => {
-      const { lab } = scene;
-      const holder = lab[name];
-      await lab.cut(holder, 'ring', 'data');
-      await expectSafe(scene, await untilCommits(scene, lab.otherThan(holder)));
-      await expectStopped(holder);
-      await lab.heal(holder, 'ring', 'data');
-      await expectProtected(scene);
-    },
-  );
+  test.each(['paris', 'lyon'])('stops at %s when that holder is cut off', async (name) => {
+    const stage = await scene.settle();
+    expect(stage.holder).toBe(name);
+    await suffer(scene, cutOffHolder, stage);
+  });
 });

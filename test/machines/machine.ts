@@ -1,131 +1,89 @@
-// One virtual machine under QEMU's software emulation. It has a root shell without a password, so it only ever gets a private network.
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
+// A host with a kernel of its own: User-Mode Linux, which runs as a process of this machine. A power cut loses its memory, but no write
+// that its disks have received. Its commands return their output only at their end, so `spawn` and `pathOf` do not work with it.
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NamespaceHolder } from '../lab/namespace-holder.ts';
-import { runCommand, runOrThrow } from '../support/run-command.ts';
+import { type Boot, type Host, PATH, type Running } from '../lab/host.ts';
+import { holdNamespaces, networkOf, runIp } from '../lab/namespace-holder.ts';
+import { gatewayOf, type Repair } from '../lab/network.ts';
+import { onlyChildOf } from '../support/process-tree.ts';
+import { runOrThrow } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-export const NETWORKS = ['ring', 'data', 'client'] as const;
-export type Network = (typeof NETWORKS)[number];
+/** Reaches a machine from the namespace in which its kernel runs, and from nowhere else. */
+const PRIVATE_ADDRESS = '10.9.0.1';
+export const DATA_DISK = '/dev/dm-0';
+/** The kernel's softdog. The first device is that of User-Mode Linux itself, which needs a helper outside. */
+export const WATCHDOG = '/dev/watchdog1';
+export const dataFileOf = ({ folder }: Host): string => join(folder, 'data.img');
+export const consoleOf = ({ folder }: Pick<Host, 'folder'>): string =>
+  readFileSync(join(folder, 'console.log'), 'utf8');
 
-export interface MachinePlan {
-  readonly name: string;
-  readonly number: number;
-  /** With the length of the prefix. */
-  readonly addresses: Readonly<Record<Network, string>>;
-}
-
-const DISK_BYTES = 96 << 20;
-export const LINE_MS = 600_000;
-
-export type Machine = Awaited<ReturnType<typeof createMachine>>;
-
-/** `hub` has a TAP device `NAME-NETWORK` for each network. */
-export async function createMachine(
-  plan: MachinePlan,
-  { image, folder, hub }: { image: string; folder: string; hub: NamespaceHolder },
-) {
-  const { name } = plan;
-  const own = join(folder, name);
-  const dataDisk = join(own, 'data.img');
-  mkdirSync(own, { recursive: true });
-  const base = ['-F', 'raw', '-b', join(image, `${name}.img`)];
-  await runOrThrow('qemu-img', ['create', '-f', 'qcow2', ...base, join(own, 'root.qcow2')]);
-  writeFileSync(dataDisk, '');
-  truncateSync(dataDisk, DISK_BYTES);
-  // In the hub's pid namespace, nothing outlives the test.
-  const enter = ['--target', String(hub.pid), '--net', '--pid', '--'];
-  const address = plan.addresses.client.replace(/\/.*/, '');
-  let qemu: ChildProcess | null = null;
-  const run = async (line: string, timeoutMs = LINE_MS) => {
-    const script = 'exec 3<>"/dev/tcp/$0/23" && cat >&3 && exec cat <&3';
-    const { stdout, stderr } = await runCommand(
-      'nsenter',
-      [...enter, 'bash', '-c', script, address],
-      {
-        input: `${line}\0`,
-        timeoutMs,
-      },
-    );
-    const [text = '', code] = stdout.split('\0');
-    return { code: code === undefined ? null : Number(code), stdout: text, stderr };
-  };
-  const say = async (line: string, timeoutMs?: number) => {
-    const { code, stdout, stderr } = await run(line, timeoutMs);
-    if (code === 0) return stdout;
-    throw new Error(`${name}: ${line}: exit code ${String(code)}\n${stdout}${stderr}`);
-  };
-  const tell = (command: string) => tellMonitor(join(own, 'monitor'), command);
-  const untilUp = () =>
-    waitUntil(`${name} to boot`, async () => (await say('echo up', 10_000)) !== '', {
-      timeoutMs: LINE_MS,
-      everyMs: 1000,
-    });
-  return {
-    name,
-    address,
-    dataDisk,
-    run,
-    say,
-    untilUp,
-    isOn: () => qemu !== null,
-    powerOn: async () => {
-      qemu = spawn('nsenter', [...enter, 'qemu-system-x86_64', ...qemuOptions(plan, image)], {
-        cwd: own,
-        stdio: 'ignore',
-      });
-      await untilUp();
-    },
-    /** The guest loses its memory. What its disks have received stays. */
-    cutPower: async () => {
-      if (qemu === null) return;
-      await Promise.all([once(qemu, 'exit'), tell('quit')]);
-      qemu = null;
-    },
-    /** The clocks of the guest stand still too. */
-    pause: () => tell('stop'),
-    resume: () => tell('cont'),
-    /** Every access to the data disk fails, until it is repaired or the machine boots. */
-    failDisk: () => say('echo offline >/sys/block/sda/device/state'),
-    repairDisk: () => say('echo running >/sys/block/sda/device/state'),
-  };
-}
-
-const qemuOptions = ({ name, number, addresses }: MachinePlan, image: string) => [
-  ...['-accel', 'tcg,tb-size=1536', '-cpu', 'Nehalem,+rdrand', '-m', '1024'],
-  ...['-nodefaults', '-display', 'none', '-serial', 'file:console.log'],
-  ...['-monitor', 'unix:monitor,server,nowait', '-device', 'i6300esb'],
-  ...['-kernel', join(image, 'vmlinux'), '-initrd', join(image, 'initrd'), '-append'],
-  [
-    'root=/dev/vda rw console=ttyS0 quiet no_timer_check tsc=reliable',
-    // Hardening and preemption are expensive under emulation.
-    'mitigations=off nokaslr norandmaps init_on_alloc=0 hardened_usercopy=off cryptomgr.notests preempt=none',
-    'rcutree.jiffies_till_first_fqs=10 rcutree.jiffies_till_next_fqs=10',
-    `systemd.hostname=${name} systemd.default_timeout_start_sec=600`,
-    ...NETWORKS.map((network, index) => `lab.eth${String(index)}=${addresses[network]}`),
-  ].join(' '),
-  // The machine that runs the test does not crash, so it need not flush.
-  ...['-drive', 'file=root.qcow2,if=virtio,cache=unsafe'],
-  ...['-drive', 'file=data.img,format=raw,if=none,id=data,cache=unsafe'],
-  ...['-device', 'virtio-scsi-pci', '-device', 'scsi-hd,drive=data'],
-  ...NETWORKS.flatMap((network, index) => [
-    ...['-netdev', `tap,id=${network},ifname=${name}-${network},script=no,downscript=no`],
-    '-device',
-    `virtio-net-pci,netdev=${network},romfile=,mac=02:00:00:00:0${String(index)}:0${String(number)}`,
-  ]),
-];
-
-/** The monitor greets with a prompt, and prints another one when it has carried out the command. */
-const tellMonitor = (path: string, command: string): Promise<void> =>
-  new Promise((resolve, reject) => {
-    let text = '';
-    const socket = connect(path, () => socket.write(`${command}\n`));
-    socket.on('data', (chunk) => {
-      text += chunk.toString();
-      if (text.split('(qemu)').length > 2) socket.destroy();
-    });
-    socket.on('error', reject).on('close', () => resolve());
+/** The processors on which this process may run. */
+function allowedProcessors(): number[] {
+  const list = /^Cpus_allowed_list:\s*(.*)$/m.exec(readFileSync('/proc/self/status', 'utf8'));
+  return (list?.[1] ?? '0').split(',').flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number);
+    return Array.from({ length: last - first + 1 }, (_, index) => first + index);
   });
+}
+
+const enterMachine =
+  (pid: number): Running['enter'] =>
+  (command, env = {}) => {
+    const shell = ['perl', join(import.meta.dirname, 'shell.pl'), 'run', PRIVATE_ADDRESS];
+    const all = Object.entries({ PATH, HOME: '/root', LC_ALL: 'C', ...env });
+    const settings = all.map(([name, value]) => `${name}=${value}`);
+    return ['nsenter', networkOf(pid), ...shell, 'env', '-i', ...settings, ...command];
+  };
+
+/** `number` spreads the machines over the processors. */
+export const withKernel =
+  (rootImage: string, number: number): Boot =>
+  async (place) => {
+    const { name, folder, address } = place;
+    const processors = allowedProcessors();
+    const processor = String(processors[number % processors.length]);
+    const script = join(import.meta.dirname, 'machine.bash');
+    const holder = await holdNamespaces(
+      ['--net', '--pid'],
+      [script, name, folder, rootImage, address, gatewayOf(address), processor],
+    );
+    try {
+      await place.connect(holder.pid);
+      await runIp(holder.pid, ['addr flush dev eth0', 'link set eth0 master lab']);
+      const enter = enterMachine(holder.pid);
+      const [program, ...args] = enter(['true']);
+      await waitUntil(`${name} to boot`, () => runOrThrow(program, args), {
+        timeoutMs: 180_000,
+        everyMs: 500,
+      });
+      return { pid: holder.pid, enter, cutPower: holder.dispose };
+    } catch (error) {
+      await holder.dispose();
+      throw new Error(`${name} does not boot:\n${consoleOf(place)}`, { cause: error });
+    }
+  };
+
+/** Stops the whole machine, and its clocks too: until it resumes, its kernel counts its ticks instead of reading this machine's clock. */
+export async function pause(machine: Host): Promise<Repair> {
+  const useClock = (name: string) =>
+    machine.say(`echo ${name} >/sys/devices/system/clocksource/clocksource0/current_clocksource`);
+  // Its processes cannot get past their next system call without the kernel.
+  const kernel = await onlyChildOf(await onlyChildOf(machine.running().pid));
+  await useClock('jiffies');
+  process.kill(kernel, 'SIGSTOP');
+  return async () => {
+    process.kill(kernel, 'SIGCONT');
+    await useClock('timer');
+  };
+}
+
+/** Every access to the data disk fails, until it is repaired or the machine boots. */
+export async function failDisk(machine: Host): Promise<Repair> {
+  const mapTo = async (target: string) =>
+    void (await machine.say(
+      `dmsetup load data --table "0 $(</sys/block/ubdb/size) ${target}" && dmsetup resume --noudevsync data`,
+    ));
+  await mapTo('error');
+  return () => mapTo('linear /dev/ubdb 0');
+}

@@ -1,48 +1,71 @@
-/** docs/drbd.md leads from two blank disks to MariaDB with a rehearsed failover. */
+/**
+ * docs/drbd.md leads from two blank disks to MariaDB with a rehearsed failover. With the times of its example, that ring then meets
+ * two faults in which DRBD stays suspended or loses writes under LINBIT's agent and simple handlers.
+ */
 import { expect, test } from 'vitest';
+import { commitAt, holder, powerCut, repaired } from '../lab/faults.ts';
+import { expectNoHarm, suffer } from '../lab/ordeal.ts';
+import { commitsIn } from '../lab/writes.ts';
 import { describeWith } from '../support/requirements.ts';
-import {
-  example,
-  expectProtected,
-  bareTicket,
-  prepareDisks,
-  put,
-  serverAt,
-  STEP_MS,
-  type,
-  untilStatus,
-  useScene,
-} from './scene.ts';
+import { prepareDisks, put, restoreRing, type } from './page.ts';
+import { example } from './rings.ts';
+import { expectStopped, serverAt, until, untilStatus, useScene } from './scene.ts';
+import { brokenLink, servesAt, statusSays } from './steps.ts';
 
-describeWith(['root', 'qemu'], 'the page on DRBD', () => {
-  const scene = useScene(bareTicket);
+describeWith(['root', 'user-mode-linux'], 'the page on DRBD', () => {
+  const scene = useScene();
 
-  test('starts MariaDB on two blank disks', { timeout: STEP_MS }, async () => {
-    await prepareDisks(scene);
-    await put(scene.lab.paris, 'ring.yaml', example);
+  test('starts MariaDB on two blank disks', async () => {
+    await Promise.all([prepareDisks(scene), restoreRing(scene, 'onlyMembers')]);
+    await put(scene.paris, 'ring.yaml', example);
     expect(await type(scene, 'Start the service')).toMatch(/primary +8\.4\.\d+ +r0 /);
-    expect(await expectProtected(scene)).toBe(scene.lab.paris);
+    expect((await expectNoHarm(scene)).holder).toBe('paris');
   });
 
-  test('rehearses a failover', { timeout: STEP_MS }, async () => {
-    await type(scene, 'Rehearse a failover');
-    expect(await expectProtected(scene)).toBe(scene.lab.paris);
+  test('rehearses a failover', async () => {
+    await type(scene, 'Rehearse a failover', ' --stay 5s');
+    const addresses = commitsIn(scene.ledger.writes()).map(({ address }) => address);
+    expect(addresses).toContain(scene.lyon.address);
+    expect((await expectNoHarm(scene)).holder).toBe('paris');
   });
 
-  test('a release and another apply leave the service running', { timeout: STEP_MS }, async () => {
-    const { paris } = scene.lab;
+  test('a release and another apply leave the service running', async () => {
+    const { paris } = scene;
     const [server, file] = [await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')];
     await paris.say('geo drbd release shop');
     expect(await paris.say('cat /etc/drbd.d/r0.res; drbdsetup show r0')).not.toMatch(/fenc/);
-    await untilStatus(scene, /UNPROTECTED: lyon is (?:\S+ \w+ )?behind/);
+    await untilStatus(scene.lab, /UNPROTECTED: lyon is (?:\S+ \w+ )?behind/);
     await paris.say('printf /bin/true >/sys/module/drbd/parameters/usermode_helper');
     const { stdout } = await paris.run('geo drbd protect shop r0 --dry-run');
     await paris.say(/run: (printf .*) \[drbd-settings\]/.exec(stdout)?.[1] ?? expect.fail(stdout));
     await type(scene, 'Start the service');
-    await expectProtected(scene);
+    await expectNoHarm(scene);
     expect([await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')]).toEqual([
       server,
       file,
     ]);
+  });
+
+  test('writes resume if the link breaks while the daemon restarts, and the stale disk is not promoted after a power cut', async () => {
+    const { paris, lyon } = scene;
+    const server = await serverAt(paris);
+    const steps = [
+      () => paris.say('systemctl stop booth@booth'),
+      brokenLink,
+      () => until('the handler to wait', () => paris.say('ls /run/geobooth-drbd/r0@fence.*')),
+      () => paris.say('systemctl start booth@booth'),
+      commitAt(holder),
+      async () => expect(await serverAt(paris)).toBe(server),
+      statusSays(/UNPROTECTED: lyon is (?:\S+ \w+ )?behind/),
+      repaired(
+        powerCut(holder),
+        statusSays(
+          /(?:no site holds it|no holder is known)[^;]*; no failover, because lyon is (?:\S+ \w+ )?behind/,
+        ),
+        () => expectStopped(lyon),
+      ),
+      servesAt(holder),
+    ];
+    await suffer(scene, { steps, endsAt: holder });
   });
 });

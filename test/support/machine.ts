@@ -175,11 +175,8 @@ const checks = {
     )
       ? needPrograms(['ocf-tester'], 'install resource-agents')
       : "no agents of booth, install Debian's package booth-pacemaker",
-  qemu: () =>
-    needPrograms(
-      ['qemu-system-x86_64', 'qemu-img', 'mmdebstrap', 'mariadb'],
-      'run .ci/install machines',
-    ),
+  'user-mode-linux': () =>
+    needPrograms(['linux.uml', 'mmdebstrap', 'mariadb', 'nft'], 'run .ci/install machines'),
   crmsh: () => needPrograms(['crm'], 'install crmsh'),
   'ocf-agents': checkAgents,
   'geobooth-build': checkBuild,
