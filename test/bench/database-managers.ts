@@ -2,7 +2,6 @@
 import { hostNames } from '../interop/chapter/hosts.ts';
 import {
   CLIENT_LINE,
-  PATIENCE,
   TABLES,
   addresses,
   flushDisks,
@@ -12,6 +11,7 @@ import {
   type Site,
 } from '../interop/postgres/database-hosts.ts';
 import { TUNE, setUpForPoolers, untilProtected } from '../interop/postgres/under-load.ts';
+import { PATIENCE } from '../lab/until.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 export interface Manager {

@@ -9,13 +9,13 @@ import { memoryText, readMemory, withChanges } from '../../core/ring/witness/mem
 import { floorOf } from '../../site/data/postgres/decide/data-floor.ts';
 import type { HostedStore } from '../interop/chapter/store-host.ts';
 import {
-  PATIENCE,
   makeDatabaseHosts,
   otherThan,
   sites,
   type DatabaseHosts,
   type Site,
 } from '../interop/postgres/database-hosts.ts';
+import { PATIENCE } from '../lab/until.ts';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { restoreDatabaseRing } from './database-ring.ts';

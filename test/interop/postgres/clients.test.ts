@@ -1,6 +1,7 @@
 /** The recipes of the manual's page on clients, with real HAProxy, libpq and BIND, and a service that cannot be restarted. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { clientsPage } from '../chapter/typed-pages.ts';
@@ -9,7 +10,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   setUpDatabase,
   sites,
   untilStatus,

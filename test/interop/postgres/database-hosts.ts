@@ -3,31 +3,23 @@ import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { Lab } from '../../lab/lab.ts';
 import { buildRing, installUnits } from '../../lab/ring.ts';
+import { outcomeOf, PATIENCE } from '../../lab/until.ts';
 import { ledgerOf, writesInFile, type Ledger, type Write } from '../../lab/writes.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { chapterAddresses, hostNames, makeHosts } from '../chapter/hosts.ts';
+import { addresses as ofManual, hostNames, labNeeds, makeHosts, sites } from '../chapter/hosts.ts';
 import { previewOfStatus } from './reported-ticket.ts';
 
 export const addresses = {
-  ...chapterAddresses,
+  ...ofManual,
   client: '192.168.33.100',
-  'cluster3-node1': '192.168.44.100',
   'cluster1-node2': '192.168.11.102',
-  'cluster2-node2': '192.168.22.102',
 } as const;
 export type Name = keyof typeof addresses;
-export const sites = ['cluster1-node1', 'cluster2-node1'] as const;
+export { sites };
 export type Site = (typeof sites)[number];
 export const otherThan = (site: Site): Site => (site === sites[0] ? sites[1] : sites[0]);
 
-export const needs = [
-  'linux',
-  'root',
-  'namespaces',
-  'nft',
-  'geobooth-build',
-  'postgresql',
-] as const;
+export const needs = [...labNeeds, 'nft', 'postgresql'] as const;
 export const needsWithDisks = [...needs, 'loop-devices'] as const;
 
 export const TABLES = `create role app login; create table commits (id text primary key); create table probes (id text);
@@ -36,7 +28,6 @@ export const CLIENT_LINE = `host postgres app ${addresses.client}/32 trust`;
 
 /** As in the manual, but with a lease that ends sooner. The holder still survives a stall of several seconds. */
 export const TIMING = 'expire=15 renewal-freq=5 timeout=1 retries=3';
-export const PATIENCE = { timeoutMs: 120_000, everyMs: 250 };
 
 export interface DatabaseHosts extends Lab<Name> {
   /** Of the client that `startWriter` starts. */
@@ -60,7 +51,7 @@ interface ClientPlan {
 
 /** Starts load-client.mjs on the host `client`. */
 export async function startClient(hosts: Lab<Name>, plan: ClientPlan) {
-  const { servers, port = 5432, connections = 1, everyMs = 50, file = randomUUID() } = plan;
+  const { servers, port = 5432, connections = 1, everyMs = 100, file = randomUUID() } = plan;
   const path = join(hosts.folderOf('client'), file);
   const program = [process.execPath, resolve('test/interop/postgres/load-client.mjs')];
   const line = [...program, port, connections, everyMs, ...servers].join(' ');
@@ -182,13 +173,13 @@ export function untilStatus(hosts: Lab, host: string, expected: RegExp): Promise
     async () => {
       const preview = await previewOfStatus(hosts, host);
       if (expected.test(preview) || performance.now() > ranMs + STATUS_EVERY_MS) {
-        const { stdout, stderr } = await hosts.run(host, 'geo status db');
-        [text, ranMs] = [`${stdout}${stderr}`.replaceAll(/\s+/g, ' '), performance.now()];
+        ({ text } = await outcomeOf(hosts, host, 'geo status db'));
+        ranMs = performance.now();
         if (expected.test(text)) return text;
       }
       throw new Error(text);
     },
-    { ...PATIENCE, everyMs: 500 },
+    PATIENCE,
   );
 }
 

@@ -1,6 +1,7 @@
 // Installs one release of geobooth over another, as a package does.
+import { PATIENCE } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { PATIENCE, sites, type DatabaseHosts, type Name } from './database-hosts.ts';
+import { sites, type DatabaseHosts, type Name } from './database-hosts.ts';
 
 /** The lease outlasts the restart of a daemon on a busy machine. */
 export const UPGRADE_TIMING = 'expire=25 renewal-freq=5 timeout=1 retries=3';

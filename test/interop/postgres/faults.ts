@@ -23,8 +23,9 @@ import {
   type Role,
 } from '../../lab/faults.ts';
 import type { Trial, Trials } from '../../lab/ordeal.ts';
+import { PATIENCE } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { PATIENCE, type DatabaseHosts, type Name } from './database-hosts.ts';
+import { type DatabaseHosts, type Name } from './database-hosts.ts';
 import {
   KILL_SERVER,
   killedKeeper,

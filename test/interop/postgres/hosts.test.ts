@@ -2,6 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ReportedFinding } from '../../../core/ring/view/explanation.ts';
+import { PATIENCE, SLOWING } from '../../lab/until.ts';
 import { otherPostgres } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -11,7 +13,6 @@ import {
   installDebianClusters,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   setUpRing,
   sites,
   TIMING,
@@ -20,6 +21,7 @@ import {
   type DatabaseHosts,
   type Site,
 } from './database-hosts.ts';
+import { untilTicket } from './reported-ticket.ts';
 import { typeLines } from './stage.ts';
 
 const [one, two] = sites;
@@ -38,26 +40,20 @@ insert into names values ('a', 'a');`;
 
 let hosts: DatabaseHosts;
 
-async function findings(at: Site = one): Promise<string[]> {
-  const { stdout } = await hosts.run(at, 'geo postgres status db --json');
-  const found = (JSON.parse(stdout) as { findings: { state: string; message: string }[] }).findings;
-  return found.map(({ state, message }) => `${state}: ${message}`);
+/** Waits until each pattern matches a finding of `geo postgres status`, and it has no other finding. */
+async function untilFindings(patterns: RegExp[]): Promise<void> {
+  const textsOf = (findings: readonly ReportedFinding[]) =>
+    findings.map(({ state, message }) => `${state}: ${message}`);
+  const hasAll = (texts: string[]) => patterns.every((it) => texts.some((text) => it.test(text)));
+  await untilTicket(hosts, one, ({ findings }) => hasAll(textsOf(findings)));
+  const isExact = async () => {
+    const { stdout } = await hosts.run(one, 'geo postgres status db --json');
+    const texts = textsOf(JSON.parse(stdout).findings);
+    if (hasAll(texts) && texts.every((text) => patterns.some((it) => it.test(text)))) return true;
+    throw new Error(texts.join('\n'));
+  };
+  await waitUntil(`findings that match ${patterns.join()}`, isExact, SLOWING);
 }
-
-/** Waits until each pattern matches a finding, and there is no other finding. */
-const untilFindings = (patterns: RegExp[], at: Site = one) =>
-  waitUntil(
-    `findings that match ${patterns.join()}`,
-    async () => {
-      const found = await findings(at);
-      const isExact =
-        patterns.every((pattern) => found.some((text) => pattern.test(text))) &&
-        found.every((text) => patterns.some((pattern) => pattern.test(text)));
-      if (isExact) return found;
-      throw new Error(found.join('\n'));
-    },
-    { ...PATIENCE, everyMs: 1000 },
-  );
 
 describeWith(needs, "hosts with Debian's PostgreSQL", () => {
   let [etc, lib, share] = ['', '', ''];

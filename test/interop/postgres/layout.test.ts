@@ -1,6 +1,7 @@
 /** A data directory that is a mount point, with a WAL volume, a tablespace, files of its own, and an archive made by cp. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { timelineOf } from '../../../site/data/postgres/server/wal-files.ts';
+import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
@@ -11,7 +12,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   setUpRing,
   sites,
   TABLES,

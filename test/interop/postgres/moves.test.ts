@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { byCommand, holder, move, standby } from '../../lab/faults.ts';
 import { suffer, type Trial } from '../../lab/ordeal.ts';
+import { PATIENCE } from '../../lab/until.ts';
 import { longestGapMs } from '../../lab/writes.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -9,7 +10,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   setUpDatabase,
   sites,
   type DatabaseHosts,

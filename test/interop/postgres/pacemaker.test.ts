@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { afterAll, expect, test } from 'vitest';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
 import { admitDuring } from '../../lab/ring.ts';
+import { PATIENCE } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { twoWritersMs } from '../../lab/writes.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
@@ -13,7 +14,6 @@ import {
   makeDatabaseHosts,
   needs,
   otherThan,
-  PATIENCE,
   protectDatabase,
   setUpRing,
   sites,

@@ -1,5 +1,6 @@
 /** Types docs/patroni.md on a real Patroni cluster while a client writes, in Debian's layout and in Patroni's own. */
 import { expect, onTestFinished, test } from 'vitest';
+import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { patroniPage, postgresRing } from '../chapter/typed-pages.ts';
@@ -8,7 +9,6 @@ import {
   CLIENT_LINE,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   sites,
   TABLES,
   untilInSync,

@@ -1,7 +1,8 @@
 // Debian's PgBouncer, with the configuration of the manual.
 import { readFileSync } from 'node:fs';
+import { PATIENCE } from '../../lab/until.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { PATIENCE, sites, type DatabaseHosts, type Name } from './database-hosts.ts';
+import { sites, type DatabaseHosts, type Name } from './database-hosts.ts';
 
 export const POOLER_PAGE = 'docs/pgbouncer.md';
 export const POOLER_PASSWORD = 'pässword of the pooler';

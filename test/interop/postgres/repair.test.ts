@@ -1,5 +1,6 @@
 /** Repairs without an operator, on a server whose tablespace leaves no room for a second copy, and that has no archive. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
@@ -9,7 +10,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   setUpRing,
   sites,
   TABLES,

@@ -1,5 +1,6 @@
 /** The replication password of three sites is changed while a client writes. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { SLOWING } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
@@ -8,7 +9,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   protectDatabase,
   setUpRingOfSites,
   sites,
@@ -35,8 +35,7 @@ describeWith(needs, 'a new replication password', () => {
     `PGPASSWORD=${password} psql -XAtw -h ${addresses[site]} -U geobooth postgres -c '${text}'`;
   const admits = async (site: Name, password: string) =>
     (await hosts.run(two, psql(site, password, 'select 1'))).code === 0;
-  const until = (what: string, isDone: () => Promise<boolean>) =>
-    waitUntil(what, isDone, { ...PATIENCE, everyMs: 500 });
+  const until = (what: string, isDone: () => Promise<boolean>) => waitUntil(what, isDone, SLOWING);
   const untilStandbys = (primary: Name, count: number) =>
     untilTicket(
       hosts,

@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { captureFrames } from '../../lab/capture.ts';
 import { admitDuring, buildRing } from '../../lab/ring.ts';
+import { PATIENCE } from '../../lab/until.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
@@ -13,7 +14,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   protectDatabase,
   setUpRing,
   setUpRingOfSites,

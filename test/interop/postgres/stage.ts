@@ -2,12 +2,12 @@
 import { expect } from 'vitest';
 import { byCommand, type Role, type Stage, type Step } from '../../lab/faults.ts';
 import type { Subject } from '../../lab/ordeal.ts';
+import { oneLine, PATIENCE } from '../../lab/until.ts';
 import { commitsIn, twoWritersMs } from '../../lab/writes.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
   addresses,
   lostCommits,
-  PATIENCE,
   sites as twoSites,
   untilInSync,
   untilStatus,
@@ -62,9 +62,8 @@ export function databaseOn(hosts: DatabaseHosts, layout: Layout = {}): Subject<D
     const { id } = await ledger.nextCommit();
     const hasCommit = async (site: Name) =>
       (await hosts.sql(site, `select count(*) from commits where id = '${id}'`)) === '1';
-    const calmly = { ...PATIENCE, everyMs: 500 };
-    for (const site of sites) await waitUntil(`${site} to follow`, () => hasCommit(site), calmly);
-    const holder = await waitUntil('a protected primary', protectedSite, calmly);
+    for (const site of sites) await waitUntil(`${site} to follow`, () => hasCommit(site), PATIENCE);
+    const holder = await waitUntil('a protected primary', protectedSite, PATIENCE);
     await untilHealthy(holder);
     const [standby] = sites.filter((one) => one !== holder);
     const [observer = holder] = hasWitness ? [] : arbitrators;
@@ -113,7 +112,7 @@ export const statusAt =
 export async function refusal(hosts: DatabaseHosts, host: Name, line: string): Promise<string> {
   const { code, stderr } = await hosts.run(host, line);
   expect(code, stderr).toBe(1);
-  return stderr.replaceAll(/\s+/g, ' ');
+  return oneLine(stderr);
 }
 
 /** Types lines of the manual as root, and returns all that they print. */

@@ -1,12 +1,12 @@
 /** Agents of the package resource-agents, and the agent for plain programs, at an embedded site. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
   installDebianClusters,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   setUpRing,
   sites,
   untilStatus,

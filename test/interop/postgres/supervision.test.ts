@@ -1,11 +1,11 @@
 /** The database recovers without an operator if its keeper hangs or dies while no monitor runs, or if no site can start it for a while. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   setUpDatabase,
   sites,
   untilStatus,

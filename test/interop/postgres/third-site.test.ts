@@ -1,5 +1,6 @@
 /** Three sites, of which the third is only a remote copy that never takes over. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
@@ -8,7 +9,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   protectDatabase,
   setUpRingOfSites,
   sites,

@@ -1,9 +1,9 @@
 /** A database of 0.8.1 is secured, although one site is behind NAT and a PgBouncer reaches the primary through HAProxy. */
 import { expect, onTestFinished, test } from 'vitest';
+import { untilSaid } from '../../lab/until.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
 import { securingOldDatabase } from '../chapter/typed-pages.ts';
 import {
@@ -12,7 +12,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   protectDatabase,
   setUpRing,
   sites,
@@ -53,12 +52,7 @@ describeWith([...needs, 'pgbouncer', 'clients'], 'a database of 0.8.1', () => {
       await hosts.say(host, 'geo booth restart');
       await inSync();
     };
-    const until = (line: string, expected: RegExp) =>
-      waitUntil(
-        line,
-        async () => (expect(await hosts.say(one, `${line}; true`)).toMatch(expected), true),
-        PATIENCE,
-      );
+    const until = (line: string, expected: RegExp) => untilSaid(hosts, one, line, expected);
     const sender = () =>
       hosts.sql(
         one,

@@ -1,6 +1,7 @@
 /** TLS between the sites, pg_hba.conf and the console of PgBouncer, with real servers. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { admitDuring } from '../../lab/ring.ts';
+import { PATIENCE } from '../../lab/until.ts';
 import { otherPostgres } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -11,7 +12,6 @@ import {
   lostCommits,
   makeDatabaseHosts,
   needs,
-  PATIENCE,
   setUpRing,
   sites,
   TABLES,

@@ -1,5 +1,6 @@
 /** Two sites that an earlier release has set up are upgraded in place, one member at a time. */
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { PATIENCE } from '../../lab/until.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
@@ -9,7 +10,6 @@ import {
   installDebianClusters,
   makeDatabaseHostsWithDisks,
   needsWithDisks,
-  PATIENCE,
   protectDatabase,
   setUpRing,
   sites,

@@ -1,11 +1,11 @@
 /** The manual's page on fast failovers, with a busy database. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
 import { tuning } from '../chapter/typed-pages.ts';
 import {
-  PATIENCE,
   addresses,
   makeDatabaseHostsWithDisks,
   needsWithDisks,

@@ -1,10 +1,11 @@
 /** docs/locations.md on real hosts. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PATIENCE } from '../../../lab/until.ts';
 import { describeWith } from '../../../support/requirements.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { locationsSection } from '../../chapter/typed-pages.ts';
-import { addresses, needsWithDisks, PATIENCE, type Name } from '../database-hosts.ts';
+import { addresses, needsWithDisks, type Name } from '../database-hosts.ts';
 import { expectNoLoss } from '../stage.ts';
 import {
   exampleFile,

@@ -11,8 +11,9 @@ import {
 } from '../../../lab/faults.ts';
 import { disks, imageIn, type Disk } from '../../../lab/host-disks.ts';
 import type { Trials } from '../../../lab/ordeal.ts';
+import { PATIENCE } from '../../../lab/until.ts';
 import { runOrThrow } from '../../../support/run-command.ts';
-import { PATIENCE, untilStatus, type Name } from '../database-hosts.ts';
+import { untilStatus, type Name } from '../database-hosts.ts';
 import { faults } from '../faults.ts';
 import type { DatabaseStage, DatabaseStep } from '../stage.ts';
 

@@ -1,9 +1,10 @@
 // The tests before and after the faults of a realistic database.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Subject } from '../../../lab/ordeal.ts';
+import { PATIENCE } from '../../../lab/until.ts';
 import { longestClaimWithoutCommitMs, watchStatus, type Ledger } from '../../../lab/writes.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { addresses, PATIENCE } from '../database-hosts.ts';
+import { addresses } from '../database-hosts.ts';
 import { previewOfStatus } from '../reported-ticket.ts';
 import type { DatabaseStage } from '../stage.ts';
 import {

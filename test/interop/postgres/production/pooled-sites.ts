@@ -16,9 +16,9 @@ import {
   type Step,
 } from '../../../lab/faults.ts';
 import type { Subject, Trial, Trials } from '../../../lab/ordeal.ts';
+import { untilSaid } from '../../../lab/until.ts';
 import type { Ledger } from '../../../lab/writes.ts';
-import { waitUntil } from '../../../support/wait-until.ts';
-import { addresses, lostCommits, PATIENCE, startClient } from '../database-hosts.ts';
+import { addresses, lostCommits, startClient } from '../database-hosts.ts';
 import {
   addPooler,
   atConsole,
@@ -45,7 +45,6 @@ export async function addPoolers({ hosts, sites: all }: LargeDatabase): Promise<
   return startClient(hosts, {
     servers: all.map((site) => addresses[site]),
     port: 6432,
-    everyMs: 100,
   });
 }
 
@@ -95,11 +94,7 @@ const moveDespite = (fault: Step, code: number): Trial<PooledStage> => ({
     fault,
     async ({ lab, holder: primary, standby: target }) => {
       const line = `geo move db ${target}`;
-      await waitUntil(
-        'the target to be ready',
-        () => lab.say(primary, `${line} --dry-run`),
-        PATIENCE,
-      );
+      await untilSaid(lab, primary, `${line} --dry-run`);
       const moved = await lab.run(primary, line);
       expect(moved.code, moved.stderr).toBe(code);
     },
