@@ -15,7 +15,7 @@ const first = {
   ticketWas: '',
   volume: logged('volume', 'volume'),
   app: logged('app', 'app'),
-  more: [] as string[],
+  more: [logged('urgent', 'calm')],
 };
 type File = typeof first;
 
@@ -81,7 +81,7 @@ describeWith([...labNeeds, 'ocf-agents', 'nginx'], 'a risky edit', () => {
       const at =
         'paris: { parameters: { ip: 192.168.11.80 } }, lyon: { parameters: { ip: 192.168.22.100 } }';
       const address = `{ name: address, agent: ocf:heartbeat:IPaddr2, operations: { stop: { timeout: 5s } }, at: { ${at} } }`;
-      const { codes } = await expectRefused({ more: [address] }, options);
+      const { codes } = await expectRefused({ more: [...applied.more, address] }, options);
       expect(codes).toEqual(['harmful-resource']);
       await hosts.say(lyon, 'ip address | grep -F 192.168.22.100/');
     },
@@ -111,7 +111,7 @@ describeWith([...labNeeds, 'ocf-agents', 'nginx'], 'a risky edit', () => {
     await ring.diff(lyon, 0);
     await untilProtected(hosts, paris, 'paris');
     await untilReported(hosts, paris, /^(?!.*older definition)/);
-    expect(await takeActions(hosts, paris)).toEqual(['start urgent']);
+    expect(await takeActions(hosts, paris)).toEqual(['stop urgent', 'start urgent']);
   });
 
   test('a renamed and changed service does not start beside the old one', async () => {
