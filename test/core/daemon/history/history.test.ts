@@ -95,6 +95,7 @@ describe('the history on disk', () => {
       await waitUntil(
         'the disk to stop',
         () => files.operations() >= stopAt || before.kept.length === 9,
+        { everyMs: 1 },
       );
       const next = files.losePower(random);
       const after = openKeeper(next, 700);

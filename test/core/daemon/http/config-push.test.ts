@@ -1,30 +1,23 @@
 /** `PUT /config` with a key: both files, or neither, whatever the disk does. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { buildApp, type App } from '../../../../core/daemon/http/app.ts';
 import { configFiles } from '../../../../core/daemon/http/config-files.ts';
-import type * as RingFiles from '../../../../core/client/here/ring-files.ts';
+import * as ringFiles from '../../../../core/client/here/ring-files.ts';
 import { refuseCopies } from '../../../support/no-copies.ts';
 import { apiWorld, type PlayedWorld } from './api-world.ts';
 
-// Another file may have loaded the module that is mocked here.
-vi.hoisted(() => vi.resetModules());
-
-/** A disk that has no room for the old key either. */
-const disk = { isFull: false };
-vi.mock(import('../../../../core/client/here/ring-files.ts'), async (actual) => {
-  const real: typeof RingFiles = await actual();
-  return {
-    ...real,
-    placeKey: async (path, key) => {
-      const placed = await real.placeKey(path, key);
-      if (!placed.ok || !disk.isFull) return placed;
-      const undo = () => Promise.reject(new Error('no space left on device'));
-      return { ok: true, value: { ...placed.value, undo } };
-    },
-  };
-});
+/** The new key is written, but the disk has no room for the old one any more. */
+function failNextUndo(): void {
+  const { placeKey } = ringFiles;
+  const undo = () => Promise.reject(new Error('no space left on device'));
+  const spy = vi.spyOn(ringFiles, 'placeKey').mockImplementationOnce(async (path, key) => {
+    const placed = await placeKey(path, key);
+    return placed.ok ? { ok: true, value: { ...placed.value, undo } } : placed;
+  });
+  onTestFinished(() => spy.mockRestore());
+}
 
 let world: PlayedWorld;
 let app: App;
@@ -33,7 +26,6 @@ beforeEach(async () => {
   app = await buildApp(world.api);
 });
 afterEach(async () => {
-  disk.isFull = false;
   await app.close();
   world.close();
 });
@@ -56,13 +48,12 @@ test('where booth.conf cannot be written the old key comes back, or it is told; 
   });
   expect(readFileSync(key, 'utf8')).toBe('the first key');
 
-  disk.isFull = true;
+  failNextUndo();
   const { status, body } = await push('the second key');
   expect(status).toBe(503);
   expect(JSON.stringify(body.findings)).toContain('the old key cannot be restored');
 
   makeRoom();
-  disk.isFull = false;
   expect(await push('the third key')).toMatchObject({ status: 200, body: { isChanged: true } });
   expect(readFileSync(key, 'utf8')).toBe('the third key');
 

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
-import { familyOf, longestWaitMs, startHangTimer } from '../../../core/host/hang-timer.ts';
-import { signalGroup } from '../../../core/host/process-group.ts';
-import { awaitTool } from '../../../core/host/system-tool.ts';
+import { familyOf, longestWaitMs, startHangTimer } from '../../../../core/host/hang-timer.ts';
+import { signalGroup } from '../../../../core/host/process-group.ts';
+import { awaitTool } from '../../../../core/host/system-tool.ts';
 
 const BUSY = 'while :; do :; done';
 

@@ -2,10 +2,10 @@ import { writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { usualFolders } from '../../../core/host/agent-folders.ts';
-import { linkGuard } from '../../../site/guard/link.ts';
-import { guardSocketPath } from '../../../core/host/guard-paths.ts';
-import { folderForEachTest } from '../../support/test-folder.ts';
+import { usualFolders } from '../../../../core/host/agent-folders.ts';
+import { linkGuard } from '../../../../site/guard/link.ts';
+import { guardSocketPath } from '../../../../core/host/guard-paths.ts';
+import { folderForEachTest } from '../../../support/test-folder.ts';
 
 const folder = folderForEachTest('guard-link');
 let server: Server;

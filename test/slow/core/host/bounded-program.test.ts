@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { runBounded } from '../../../core/host/bounded-program.ts';
-import { folderForThisTest } from '../../support/test-folder.ts';
+import { runBounded } from '../../../../core/host/bounded-program.ts';
+import { folderForThisTest } from '../../../support/test-folder.ts';
 
 test('a program that reports its progress is ended only once it has become silent', async () => {
   const script =

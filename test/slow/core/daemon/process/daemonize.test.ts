@@ -1,17 +1,20 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { startInBackground, takeReadyReport } from '../../../../core/daemon/process/daemonize.ts';
-import { bundleProgram } from '../../../support/bundle-program.ts';
-import { signalProcess } from '../../../support/process-tree.ts';
-import { runCommand } from '../../../support/run-command.ts';
-import { waitUntil } from '../../../support/wait-until.ts';
-import { folderForEachTest } from '../../../support/test-folder.ts';
+import {
+  startInBackground,
+  takeReadyReport,
+} from '../../../../../core/daemon/process/daemonize.ts';
+import { bundleProgram } from '../../../../support/bundle-program.ts';
+import { signalProcess } from '../../../../support/process-tree.ts';
+import { runCommand } from '../../../../support/run-command.ts';
+import { waitUntil } from '../../../../support/wait-until.ts';
+import { folderForEachTest } from '../../../../support/test-folder.ts';
 
 /** Parent and child in one program, as boothd is; the first argument says how the child fares. */
 const source = `
   import { spawnSync } from 'node:child_process';
-  import { startInBackground, takeReadyReport } from '../../../../core/daemon/process/daemonize.ts';
+  import { startInBackground, takeReadyReport } from '../../../../../core/daemon/process/daemonize.ts';
   const [how] = process.argv.slice(2);
   const report = takeReadyReport(process.env);
   if (report === null) {

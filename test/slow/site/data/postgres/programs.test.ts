@@ -4,12 +4,15 @@ import { writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { identityOfProgram } from '../../../../site/data/postgres/agent/keeper-process.ts';
-import { runTransfer } from '../../../../site/data/postgres/copy/progress.ts';
-import { stallWatch, workWithPrograms } from '../../../../site/data/postgres/server/work-done.ts';
-import { runAsOwner } from '../../../../site/data/postgres/server/programs.ts';
-import { childrenOf, processFile } from '../../../../site/data/postgres/server/server.ts';
-import { folderForThisTest } from '../../../support/test-folder.ts';
+import { identityOfProgram } from '../../../../../site/data/postgres/agent/keeper-process.ts';
+import { runTransfer } from '../../../../../site/data/postgres/copy/progress.ts';
+import {
+  stallWatch,
+  workWithPrograms,
+} from '../../../../../site/data/postgres/server/work-done.ts';
+import { runAsOwner } from '../../../../../site/data/postgres/server/programs.ts';
+import { childrenOf, processFile } from '../../../../../site/data/postgres/server/server.ts';
+import { folderForThisTest } from '../../../../support/test-folder.ts';
 
 const owner = userInfo();
 const WITH_CHILD = ['sh', '-c', 'sleep 60 & echo $! >&2; wait'];
