@@ -1,6 +1,7 @@
 // Fresh Debian systems as hosts in one network.
-import { readdirSync, renameSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { Boot } from '../lab/host.ts';
 import { createLab, type Lab } from '../lab/lab.ts';
 import { withSystem } from '../lab/systemd-host.ts';
 import { runOrThrow } from '../support/run-command.ts';
@@ -30,18 +31,32 @@ export async function makePackage(
 export interface SystemPlan {
   readonly address: string;
   readonly system: () => Promise<string>;
+  /** Changes of the system before its first boot. null removes a file. */
+  readonly files?: Readonly<Record<string, string | null>>;
+}
+
+/** `layer` is the upper folder of an overlay, in which a device with the number 0 hides a file. */
+async function fillLayer(layer: string, files: SystemPlan['files'] = {}): Promise<void> {
+  for (const [name, text] of Object.entries(files)) {
+    const path = join(layer, name);
+    mkdirSync(dirname(path), { recursive: true });
+    if (text === null) await runOrThrow('mknod', [path, 'c', '0', '0']);
+    else writeFileSync(path, text);
+  }
 }
 
 /** All hosts see `given` as /srv. */
-export async function freshHosts<Name extends string>(
+export function freshHosts<Name extends string>(
   plans: Readonly<Record<Name, SystemPlan>>,
   given: string,
 ): Promise<Lab<Name>> {
-  const names = Object.keys(plans) as Name[];
-  const planOf = (name: Name) => ({
-    name,
-    ...plans[name],
-    boot: withSystem(plans[name].system, given),
+  const hosts = Object.entries<SystemPlan>(plans).map(([name, { address, system, files }]) => {
+    const boot: Boot = async (place) => {
+      const layer = join(place.folder, 'files');
+      if (!existsSync(layer)) await fillLayer(layer, files);
+      return withSystem(system, given)(place);
+    };
+    return { name: name as Name, address, boot };
   });
-  return createLab({ hosts: names.map(planOf) });
+  return createLab({ hosts });
 }

@@ -1,9 +1,27 @@
 // Clusters of Pacemaker 3 that pcs sets up, with a service named `website`.
 import type { Host } from '../../lab/host.ts';
 import type { Lab } from '../../lab/lab.ts';
-import { debian13WithPacemaker, hostsWith, type PackageName } from './packages.ts';
+import { systemOf } from '../hosts.ts';
+import { hostsWith, type PackageName } from './packages.ts';
 
 export const LOGIN = '-u hacluster -p a-password';
+
+const system = () =>
+  systemOf(
+    'trixie',
+    ...['pacemaker', 'pacemaker-cli-utils', 'pacemaker-resource-agents', 'corosync', 'pcs'],
+    ...['nodejs', 'booth-pacemaker', 'dnf', 'rpm'],
+  );
+
+const UNITS = '/etc/systemd/system';
+const files = {
+  // Debian's packages start a cluster of their own.
+  '/etc/corosync/corosync.conf': null,
+  [`${UNITS}/multi-user.target.wants/corosync.service`]: null,
+  [`${UNITS}/multi-user.target.wants/pacemaker.service`]: null,
+  // pcsd would start ten Python processes.
+  [`${UNITS}/pcsd.service.d/lab.conf`]: '[Service]\nEnvironment=PCSD_WORKER_COUNT=1\n',
+};
 
 /** Boots hosts with these names and addresses. */
 export function clusterHosts<Name extends string>(
@@ -12,19 +30,16 @@ export function clusterHosts<Name extends string>(
 ): Promise<Lab<Name>> {
   const plans = Object.entries<string>(addresses).map(([name, address]) => [
     name,
-    { address, system: debian13WithPacemaker },
+    { address, system, files },
   ]);
   return hostsWith(packages, Object.fromEntries(plans));
 }
 
-/** Removes the cluster that Debian's packages start, and sets the password for pcs. */
-export const prepareHost = (host: Host): Promise<string> =>
-  host.say('pcs cluster destroy && echo hacluster:a-password | chpasswd');
-
 /** The long token keeps the nodes together on a busy machine. */
-export function setUpCluster(name: string, ...nodes: [Host, ...Host[]]): Promise<string> {
+export async function setUpCluster(name: string, ...nodes: [Host, ...Host[]]): Promise<void> {
+  for (const node of nodes) await node.say('echo hacluster:a-password | chpasswd');
   const names = nodes.map((node) => node.name).join(' ');
-  return nodes[0].say(`set -e; pcs host auth ${names} ${LOGIN}
+  await nodes[0].say(`set -e; pcs host auth ${names} ${LOGIN}
 pcs cluster setup ${name} ${names} totem token=10000 --start --wait=240
 pcs property set stonith-enabled=false`);
 }

@@ -6,14 +6,7 @@ import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { timingLines, writeRing } from '../../lab/booth-ring.ts';
 import type { Host } from '../../lab/host.ts';
-import {
-  clusterHosts,
-  countActions,
-  countLogged,
-  prepareHost,
-  rolesOf,
-  setUpCluster,
-} from './clusters.ts';
+import { clusterHosts, countActions, countLogged, rolesOf, setUpCluster } from './clusters.ts';
 import { install, until, untilRenewed } from './packages.ts';
 
 const lab = await clusterHosts(['without-node.deb'], {
@@ -58,7 +51,6 @@ async function setUpSite(name: string, address: string, ...nodes: [Host, ...Host
 }
 
 beforeAll(async () => {
-  for (const host of lab.hosts) await prepareHost(host);
   const lines = ['ticket = "shop"', ...timingLines(timings)];
   await writeRing(lab, { sites: [NORTH, SOUTH], arbitrators: [judge.address], lines });
   await judge.say('systemctl restart booth@booth');

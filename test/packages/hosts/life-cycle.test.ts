@@ -110,7 +110,9 @@ test('the ticket fails over after a power cut, and can be moved back', async () 
 
 test('removing the package from the holder hands the ticket over first', async () => {
   expect(await say(one, 'apt-get remove --yes geobooth')).toContain('this site holds web');
-  expect(await say(one, "pgrep -l 'nginx|boothd|geobooth' || echo none")).toBe('none');
+  expect(await say(one, "ps -e -o comm= | grep -E 'nginx|boothd|geobooth' || echo none")).toBe(
+    'none',
+  );
   await story.untilOnlyAt(2);
   await say(one, 'dpkg --purge geobooth && test -e /etc/booth/booth.conf');
   await say(one, 'test ! -L /etc/systemd/system/multi-user.target.wants/booth@booth.service');

@@ -66,13 +66,6 @@ export const install = (name: PackageName): string =>
 export const debian12 = () =>
   systemOf('bookworm', 'nginx', 'redis-server', 'libpam-systemd', 'curl');
 
-export const debian13WithPacemaker = () =>
-  systemOf(
-    'trixie',
-    ...['pacemaker', 'pacemaker-cli-utils', 'pacemaker-resource-agents', 'corosync', 'pcs'],
-    ...['nodejs', 'booth-pacemaker', 'dnf', 'rpm'],
-  );
-
 /** Boots hosts for all tests of the file, which calls this at its top level. They find the packages in /srv. */
 export async function hostsWith<Name extends string>(
   packages: readonly PackageName[],

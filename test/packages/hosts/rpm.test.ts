@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { waitUntil } from '../../support/wait-until.ts';
-import { debian13WithPacemaker, hostsWith } from './packages.ts';
+import { clusterHosts } from './clusters.ts';
 
 const DNF = 'dnf --assumeyes --releasever=42 --disablerepo=*';
 const STAND_INS = '/root/rpmbuild/RPMS/*';
@@ -19,9 +19,7 @@ const agent = (name: string, action: string, ...values: readonly string[]): stri
   `env OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=r ${values.map((one) => `OCF_RESKEY_${one}`).join(' ')} /usr/lib/ocf/resource.d/${name} ${action}`;
 const site = (action: string): string => agent('pacemaker/booth-site', action, 'config=other');
 
-const lab = await hostsWith(['today.rpm'], {
-  alpha: { address: '10.77.0.1', system: debian13WithPacemaker },
-});
+const lab = await clusterHosts(['today.rpm'], { alpha: '10.77.0.1' });
 const host = lab.host('alpha');
 const programOf = (lock: string): Promise<string> =>
   waitUntil(`the daemon of ${lock}`, () =>
@@ -29,9 +27,6 @@ const programOf = (lock: string): Promise<string> =>
   );
 
 beforeAll(async () => {
-  await host.say(
-    'systemctl stop pcsd pcsd-ruby pacemaker corosync && rm /etc/corosync/corosync.conf',
-  );
   await host.say(
     'cat >/root/booth.spec',
     readFileSync('test/packages/booth-stand-in.spec', 'utf8'),

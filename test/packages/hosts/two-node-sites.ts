@@ -1,14 +1,7 @@
 // Two sites of two nodes each on Debian 13 (Pacemaker 3, pcs 0.12), with the package that uses the distribution's Node.
 // The ring is set up with the commands of Red Hat's chapter on booth, either with `geo` or with `pcs`.
 import { beforeAll, expect } from 'vitest';
-import {
-  clusterHosts,
-  countActions,
-  LOGIN,
-  prepareHost,
-  rolesOf,
-  setUpCluster,
-} from './clusters.ts';
+import { clusterHosts, countActions, LOGIN, rolesOf, setUpCluster } from './clusters.ts';
 import { install, until, untilRenewed } from './packages.ts';
 
 export const [SITE_1, SITE_2] = ['192.168.11.100', '192.168.22.100'];
@@ -25,10 +18,7 @@ export const lab = await clusterHosts(['older-without-node.deb', 'without-node.d
 export const [a1, a2, b1, b2, arbitrator] = lab.hosts;
 
 beforeAll(async () => {
-  for (const host of lab.hosts) {
-    await prepareHost(host);
-    await host.say(install('older-without-node.deb'));
-  }
+  for (const host of lab.hosts) await host.say(install('older-without-node.deb'));
   await Promise.all([setUpCluster('cluster1', a1, a2), setUpCluster('cluster2', b1, b2)]);
 });
 
