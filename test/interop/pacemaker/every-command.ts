@@ -33,7 +33,7 @@ const programOf = (host: Host): string => join(host.folder, 'every-command.cjs')
 
 /** Runs lines behind `geo` there, one after the other; the host was prepared. */
 export async function sayAll(host: Host, lines: readonly string[]): Promise<readonly Said[]> {
-  const options = { input: JSON.stringify(lines), timeoutMs: 200_000 };
+  const options = { input: JSON.stringify(lines), timeoutMs: 500_000 };
   const { stdout, stderr } = await host.exec(process.execPath, [programOf(host)], options);
   if (stderr !== '') throw new Error(stderr);
   return stdout

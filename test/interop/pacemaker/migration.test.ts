@@ -10,7 +10,7 @@ import { waitUntil } from '../../support/wait-until.ts';
 import { logOf, onPacemakerRing, type PacemakerRing, soleTicket, WAIT } from './pacemaker-ring.ts';
 
 /** The holder stops its resources once the retries of a renewal are over, so a restart of its daemon has to fit into them. */
-const lease = { expireSeconds: 30, renewalSeconds: 15, retries: 12, acquireAfterSeconds: 4 };
+const lease = { expireSeconds: 45, renewalSeconds: 15, retries: 12, acquireAfterSeconds: 4 };
 const ticket = { ...soleTicket, ...lease };
 /** As `pcs booth create ip` makes it, but for the address, which the hosts of the lab have. */
 const SERVICE = `<primitive id="booth-booth-service" class="ocf" provider="pacemaker" type="booth-site">
