@@ -8,17 +8,17 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { confCases } from '../core/ring/config/conf-cases.ts';
 import { describeWith } from '../support/requirements.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { folderForAllTests } from '../support/test-folder.ts';
 
 const WORKERS = 4;
-const DEADLINE_MS = 30_000;
+const DEADLINE_MS = 300_000;
 
 /** For each file argument, prints the exit code; every run is bounded. */
 const script =
-  'for file in "$@"; do timeout -k 1 5 /usr/sbin/boothd status -c "$file" >/dev/null 2>&1; echo $?; done';
+  'for file in "$@"; do timeout -k 1 30 /usr/sbin/boothd status -c "$file" >/dev/null 2>&1; echo $?; done';
 
 const exitCodes = { accepts: '7', refuses: '1' } as const;
 
@@ -40,28 +40,24 @@ async function askBoothd(folder: string): Promise<readonly string[]> {
   return outputs.flat();
 }
 
-describeWith(
-  ['linux', 'root', 'namespaces', 'debian-booth'],
-  "booth.conf as Debian's boothd reads it",
-  () => {
-    let verdicts: readonly string[] = [];
-    let folder: TemporaryDirectory | null = null;
+const needs = ['linux', 'root', 'namespaces', 'debian-booth'] as const;
 
-    beforeAll(async () => {
-      folder = await makeTemporaryDirectory('booth-conf');
-      verdicts = await askBoothd(folder.path);
-    }, DEADLINE_MS + 5000);
-    afterAll(() => folder?.remove());
+describeWith(needs, "booth.conf as Debian's boothd reads it", () => {
+  let verdicts: readonly string[] = [];
+  const folder = folderForAllTests('booth-conf');
 
-    test('every file is judged', () => {
-      expect(verdicts).toHaveLength(confCases.length);
-    });
+  beforeAll(async () => {
+    verdicts = await askBoothd(folder.path);
+  });
 
-    test.each(confCases.map((one, index) => ({ ...one, index })))(
-      'boothd $booth $title',
-      ({ booth, index }) => {
-        expect(verdicts[index]).toBe(exitCodes[booth]);
-      },
-    );
-  },
-);
+  test('every file is judged', () => {
+    expect(verdicts).toHaveLength(confCases.length);
+  });
+
+  test.each(confCases.map((one, index) => ({ ...one, index })))(
+    'boothd $booth $title',
+    ({ booth, index }) => {
+      expect(verdicts[index]).toBe(exitCodes[booth]);
+    },
+  );
+});

@@ -7,11 +7,11 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geoProgram } from '../../site/geo-with-kinds.ts';
 import { startPcs, type PcsProcess } from '../core/cli/geo/pcs/pcs-process.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
-import { runOrThrow } from '../support/run-command.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { noHurry, runOrThrow } from '../support/run-command.ts';
+import { folderForAllTests, folderForThisTest } from '../support/test-folder.ts';
+import { geoText } from '../core/cli/geo/run-geo.ts';
 
 const SETUP = 'setup sites 192.0.2.1 192.0.2.2 arbitrators 192.0.2.3';
 
@@ -94,16 +94,12 @@ const foreign: readonly (readonly [string, string])[] = [
 ];
 
 describeWith(['linux', 'pcs'], 'booth.conf by geo and by pcs', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('booth-pcs');
   let pcs: PcsProcess;
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('booth-pcs');
     pcs = startPcs(folder.path);
   });
-  afterAll(async () => {
-    await pcs.close();
-    await folder.remove();
-  });
+  afterAll(() => pcs.close());
 
   const at = (who: 'geo' | 'pcs', name: string): string => join(folder.path, who, name);
   const files = (who: 'geo' | 'pcs'): readonly string[] => [
@@ -118,12 +114,7 @@ describeWith(['linux', 'pcs'], 'booth.conf by geo and by pcs', () => {
   async function byPcs(words: readonly string[], who: 'geo' | 'pcs' = 'pcs') {
     return pcs.run(['booth', ...words, ...files(who)]);
   }
-  async function byGeo(words: readonly string[]) {
-    let said = '';
-    const say = (part: string): void => void (said += part);
-    const terminal = { out: say, err: say, isWatched: false, isOutWatched: false };
-    return { code: await geoProgram(['booth', ...words, ...files('geo')], terminal), text: said };
-  }
+  const byGeo = (words: readonly string[]) => geoText(['booth', ...words, ...files('geo')]);
   async function begin(content: string | null): Promise<void> {
     for (const who of ['geo', 'pcs'] as const) {
       await mkdir(at(who, ''), { recursive: true });
@@ -155,7 +146,7 @@ describeWith(['linux', 'pcs'], 'booth.conf by geo and by pcs', () => {
       const { mode, size } = statSync(at(who, 'k'));
       expect({ mode: (mode & 0o777).toString(8), size }).toEqual({ mode: '600', size: 64 });
     }
-  }, 120_000);
+  });
 
   test('changes drawn at random make the same file', async () => {
     await begin('');
@@ -176,7 +167,8 @@ describeWith(['linux', 'pcs'], 'booth.conf by geo and by pcs', () => {
       },
       { weight: 2, arbitrary: name.map((ticket) => `ticket remove ${ticket}`) },
     );
-    const drawn = fc.sample(change, { numRuns: 120, seed: 20_261_127 });
+    const seed = Number(process.env['GEOBOOTH_SEED'] ?? 20_261_127);
+    const drawn = fc.sample(change, { numRuns: 120, seed });
     let accepted = 0;
     for (const line of [SETUP, ...drawn]) {
       const [ours, theirs] = [await byGeo(wordsOf(line)), await byPcs(wordsOf(line))];
@@ -185,7 +177,7 @@ describeWith(['linux', 'pcs'], 'booth.conf by geo and by pcs', () => {
       accepted += ours.code === 0 ? 1 : 0;
     }
     expect(accepted).toBeGreaterThan(40);
-  }, 120_000);
+  });
 
   test.each(foreign)(
     'a file with %s says the same after a change, and keeps the rest',
@@ -202,7 +194,6 @@ describeWith(['linux', 'pcs'], 'booth.conf by geo and by pcs', () => {
         expect(text('geo'), line).toBe(text('pcs'));
       }
     },
-    60_000,
   );
 
   test.each(['oops\n', '= 5\n', 'a =\n', 'a = "b\n', 'a = "b" c\n', '% = 1\n'])(
@@ -251,29 +242,25 @@ describeWith(
         .map((line) => line.trim());
 
     test('is the same', async () => {
-      const folder = await makeTemporaryDirectory('booth-etc');
-      try {
-        const at = (name: string): string => join(folder.path, name);
-        for (const who of ['pcs', 'geo']) writeFileSync(at(`${who}.xml`), cib);
-        const args = ['--mount', '--propagation', 'private', 'sh', '-c', script, 'sh'];
-        await runOrThrow('unshare', [...args, folder.path, distDirectory], { timeoutMs: 60_000 });
-        expect(readFileSync(at('geo/one.conf'))).toEqual(readFileSync(at('pcs/one.conf')));
-        for (const name of ['one.conf', 'one.key']) {
-          const [ours, theirs] = [statSync(at(`geo/${name}`)), statSync(at(`pcs/${name}`))];
-          const facts = ({ mode, uid, gid, size }: typeof ours) => ({ mode, uid, gid, size });
-          expect(facts(ours), name).toEqual(facts(theirs));
-        }
-        const made = configuration(at('geo-full.xml'));
-        expect(made).toContain('<group id="booth-one-group">');
-        expect(made).toEqual(configuration(at('pcs-full.xml')));
-        // Each has removed what the other one made.
-        for (const who of ['pcs', 'geo']) {
-          expect(configuration(at(`${who}.xml`)).join('\n')).not.toContain('booth-one');
-        }
-        expect(readFileSync(at('left'), 'utf8')).toBe('');
-      } finally {
-        await folder.remove();
+      const folder = await folderForThisTest('booth-etc');
+      const at = (name: string): string => join(folder.path, name);
+      for (const who of ['pcs', 'geo']) writeFileSync(at(`${who}.xml`), cib);
+      const args = ['--mount', '--propagation', 'private', 'sh', '-c', script, 'sh'];
+      await runOrThrow('unshare', [...args, folder.path, distDirectory], noHurry);
+      expect(readFileSync(at('geo/one.conf'))).toEqual(readFileSync(at('pcs/one.conf')));
+      for (const name of ['one.conf', 'one.key']) {
+        const [ours, theirs] = [statSync(at(`geo/${name}`)), statSync(at(`pcs/${name}`))];
+        const facts = ({ mode, uid, gid, size }: typeof ours) => ({ mode, uid, gid, size });
+        expect(facts(ours), name).toEqual(facts(theirs));
       }
-    }, 90_000);
+      const made = configuration(at('geo-full.xml'));
+      expect(made).toContain('<group id="booth-one-group">');
+      expect(made).toEqual(configuration(at('pcs-full.xml')));
+      // Each has removed what the other one made.
+      for (const who of ['pcs', 'geo']) {
+        expect(configuration(at(`${who}.xml`)).join('\n')).not.toContain('booth-one');
+      }
+      expect(readFileSync(at('left'), 'utf8')).toBe('');
+    });
   },
 );

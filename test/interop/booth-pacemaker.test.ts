@@ -4,30 +4,24 @@
  */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { geoProgram } from '../../site/geo-with-kinds.ts';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { openPacemaker, writePacemaker } from '../../core/client/cluster/pacemaker-cib.ts';
 import { stepsOfPacemaker } from '../../core/client/cluster/pacemaker-steps.ts';
 import { withTickets } from '../../core/cluster/cib/patch-ticket.ts';
 import { describeWith } from '../support/requirements.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { folderForEachTest } from '../support/test-folder.ts';
+import { geoText } from '../core/cli/geo/run-geo.ts';
 
 const base = readFileSync(join(import.meta.dirname, '../core/cli/geo/pcs/base.xml'), 'utf8');
 const tickets = `<status><tickets><ticket_state id="T" granted="true" booth-cfg-name="ring"/>
   <ticket_state id="kept" granted="false" booth-cfg-name="ring"/></tickets></status>`;
 
 describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', () => {
-  let folder: TemporaryDirectory;
-  const inherited = {
-    CIB_file: process.env['CIB_file'],
-    OCF_ROOT: process.env['OCF_ROOT'],
-    PATH: process.env['PATH'],
-  };
+  const folder = folderForEachTest('booth-pacemaker');
   const at = (name: string): string => join(folder.path, name);
   const cib = (): string => readFileSync(at('cib.xml'), 'utf8');
 
-  beforeEach(async () => {
-    folder = await makeTemporaryDirectory('booth-pacemaker');
+  beforeEach(() => {
     writeFileSync(at('cib.xml'), base.replace('<status/>', tickets));
     writeFileSync(at('ring.conf'), 'site = 192.0.2.9\nticket = "kept"\n');
     writeFileSync(at('ring.local.conf'), 'cluster = pacemaker\n');
@@ -35,24 +29,12 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', ()
     symlinkSync('/usr/lib/ocf/lib', at('ocf/lib'));
     symlinkSync('/usr/lib/ocf/resource.d/heartbeat', at('ocf/resource.d/heartbeat'));
     symlinkSync(resolve(import.meta.dirname, '../../site/agents'), at('ocf/resource.d/geobooth'));
-    process.env['OCF_ROOT'] = at('ocf');
-    process.env['CIB_file'] = at('cib.xml');
+    vi.stubEnv('OCF_ROOT', at('ocf'));
+    vi.stubEnv('CIB_file', at('cib.xml'));
   });
-  afterEach(async () => {
-    for (const [name, value] of Object.entries(inherited)) {
-      if (value === undefined) Reflect.deleteProperty(process.env, name);
-      else process.env[name] = value;
-    }
-    await folder.remove();
-  });
+  afterEach(() => void vi.unstubAllEnvs());
 
-  async function booth(words: string) {
-    let text = '';
-    const say = (part: string): void => void (text += part);
-    const terminal = { out: say, err: say, isWatched: false, isOutWatched: false };
-    const code = await geoProgram(['booth', ...words.split(' '), '-c', at('ring.conf')], terminal);
-    return { code, text };
-  }
+  const booth = (words: string) => geoText(['booth', ...words.split(' '), '-c', at('ring.conf')]);
 
   test('the group is made in its CIB and taken out of it', async () => {
     expect(await booth('create ip 192.0.2.9')).toEqual({ code: 0, text: '' });
@@ -94,7 +76,7 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', ()
   ])('does not deny a change if cibadmin makes it and then ends with %s', async (end, reason) => {
     const script = `#!/bin/sh\nPATH=\${PATH#*:} cibadmin "$@" || exit\n[ "$1" != --patch ] || ${end}\n`;
     writeFileSync(at('cibadmin'), script, { mode: 0o755 });
-    process.env['PATH'] = `${folder.path}:${inherited.PATH ?? ''}`;
+    vi.stubEnv('PATH', `${folder.path}:${process.env['PATH']}`);
     const { code, text } = await booth('create ip 192.0.2.9');
     expect(cib()).toContain('booth-ring-group');
     expect(code).toBe(1);
@@ -108,7 +90,7 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', ()
       // There is no cluster to wait for.
       writeFileSync(at('crm_resource'), '#!/bin/sh\n', { mode: 0o755 });
       writeFileSync(at(tool), '#!/bin/sh\nkill -TERM $$\n', { mode: 0o755 });
-      process.env['PATH'] = `${folder.path}:${inherited.PATH ?? ''}`;
+      vi.stubEnv('PATH', `${folder.path}:${process.env['PATH']}`);
       const message = expect.stringMatching(`change is active.*${tool}.*SIGTERM`);
       expect(await stepsOfPacemaker(1000)).toMatchObject({ error: [{ message }] });
     },
@@ -129,7 +111,7 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', ()
   });
 
   test('a cluster that cannot be asked is told', async () => {
-    process.env['CIB_file'] = at('nowhere.xml');
+    vi.stubEnv('CIB_file', at('nowhere.xml'));
     const { code, text } = await booth('create ip 192.0.2.9');
     expect(code).toBe(1);
     expect(text).toMatch(/^Error: cibadmin --query: .* \[cib-pacemaker\]\n$/);

@@ -1,5 +1,5 @@
 // The unit that Debian's booth comes with, as it is, under a real systemd: it runs our daemon in place of booth's.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
@@ -7,7 +7,6 @@ import { createLab, type Lab } from '../lab/lab.ts';
 import { installGeobooth } from '../lab/members.ts';
 import { withUnits, unitProperty } from '../lab/systemd-host.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const needs = [
@@ -17,7 +16,6 @@ const needs = [
 const unitOf = (name: string): string => readFileSync(join('/lib/systemd/system', name), 'utf8');
 
 describeWith(needs, 'booth@.service of Debian', () => {
-  let folder: TemporaryDirectory;
   let lab: Lab;
   let host: Host;
   /** Of "geo booth enable" while the unit still runs booth's own daemon. */
@@ -25,32 +23,27 @@ describeWith(needs, 'booth@.service of Debian', () => {
   const run = (line: string) => host.run(line);
 
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('booth-unit');
-    const etc = join(folder.path, 'etc');
-    mkdirSync(etc);
-    const members = 'site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = 127.0.0.1\n';
-    writeFileSync(join(etc, 'ring.conf'), `${members}ticket = "T"\n`);
-    writeFileSync(join(etc, 'ring.local.conf'), `state-dir = ${join(folder.path, 'state')}\n`);
-    writeFileSync(join(etc, 'site.conf'), 'site = 127.0.0.1\nticket = "T"\nmode = MANUAL\n');
-    const local = `state-dir = ${join(folder.path, 'site')}\ncluster = embedded\n`;
-    writeFileSync(join(etc, 'site.local.conf'), local);
     const names = ['booth@.service', 'booth.service'];
     const units = Object.fromEntries(names.map((name) => [name, unitOf(name)]));
     const page = '[Service]\nExecStart=/bin/sleep infinity\n';
     const boot = withUnits({ ...units, 'page.service': page });
     lab = await createLab({ hosts: [{ name: 'alpha', address: '10.77.0.1', boot }] });
     host = lab.host('alpha');
-    await host.say(`mount --bind ${etc} /etc/booth`);
+    await host.say('mount -t tmpfs -o mode=755 tmpfs /etc/booth');
+    const files = {
+      'ring.conf': 'site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = 127.0.0.1\nticket = "T"\n',
+      'ring.local.conf': `state-dir = ${host.folder}/ring\n`,
+      'site.conf': 'site = 127.0.0.1\nticket = "T"\nmode = MANUAL\n',
+      'site.local.conf': `state-dir = ${host.folder}/site\ncluster = embedded\n`,
+    };
+    for (const [name, text] of Object.entries(files)) await host.writeConfiguration(name, text);
     refused = await host.exec(join(distDirectory, 'geo'), ['booth', 'enable', '--name', 'ring']);
     // This kind of host shares /usr with the machine.
     const layers = 'lowerdir=/usr/sbin,upperdir=/run/sbin,workdir=/run/sbin-work';
     await host.say(`mkdir /run/sbin{,-work} && mount -t overlay overlay -o ${layers} /usr/sbin`);
     await installGeobooth(host, '/usr/sbin');
   });
-  afterAll(async () => {
-    await lab.dispose();
-    await folder.remove();
-  });
+  afterAll(() => lab.dispose());
 
   test('is not enabled by geo while it runs the daemon of booth', async () => {
     expect(refused).toMatchObject({ code: 1, stdout: '' });

@@ -1,14 +1,14 @@
 // Containers of bundles get the parameters that the installed Pacemaker gives them: only then a change of the bundle is seen.
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { readCib } from '../../core/cluster/cib/read/read.ts';
 import { containersOf } from '../../core/cluster/scheduler/cluster/bundle.ts';
 import { attribute, descendantsNamed, writeXml } from '../../core/cluster/xml/element.ts';
 import { cibDocument, xml } from '../core/cluster/cib/cib-text.ts';
 import { describeWith } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
+import { folderForAllTests } from '../support/test-folder.ts';
 
 const inside = '<primitive id="in" class="ocf" provider="pacemaker" type="Dummy"/>';
 const storage =
@@ -17,11 +17,7 @@ const ports =
   '<port-mapping id="p1" port="80"/><port-mapping id="p2" port="81" internal-port="8081"/><port-mapping id="p3" range="90-95"/>';
 
 describeWith(['crm-simulate'], 'the parameters of a container', () => {
-  let folder = '';
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'geobooth-containers-'));
-  });
-  afterAll(() => rm(folder, { recursive: true }));
+  const folder = folderForAllTests('containers');
 
   it.each([
     `<podman image="i"/>`,
@@ -30,7 +26,7 @@ describeWith(['crm-simulate'], 'the parameters of a container', () => {
     `<podman image="i" network="host" promoted-max="1"/><network control-port="3121">${ports}</network>${inside}`,
   ])('%s', async (content) => {
     const document = cibDocument({ resources: `<bundle id="b">${content}</bundle>` });
-    const path = join(folder, 'cib.xml');
+    const path = join(folder.path, 'cib.xml');
     await writeFile(path, writeXml(document));
     const containers = readCib(document).cib.bundles.flatMap(containersOf);
     expect(containers.length).toBeGreaterThan(0);

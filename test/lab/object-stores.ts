@@ -56,17 +56,8 @@ export function seaweedLine(
 
 /** The arguments of a signed request with curl. */
 export const signedCurl = (method: string, url: string): readonly string[] => [
-  ...[
-    'curl',
-    '--silent',
-    '--show-error',
-    '--fail',
-    '--insecure',
-    '--noproxy',
-    '*',
-    '--max-time',
-    '20',
-  ],
+  ...['curl', '--silent', '--show-error', '--fail'],
+  ...['--insecure', '--noproxy', '*', '--max-time', '20'],
   ...['--aws-sigv4', 'aws:amz:us-east-1:s3', '--user', `${KEYS.id}:${KEYS.secret}`],
   ...['--header', 'x-amz-content-sha256:UNSIGNED-PAYLOAD', '--request', method, url],
 ];

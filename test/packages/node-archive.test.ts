@@ -1,23 +1,21 @@
 /** The build packs the Node of an archive that has the layout of the Node project's, and refuses other files. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { runCommand, runOrThrow } from '../support/run-command.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { makePackage } from './hosts.ts';
+import { folderForAllTests } from '../support/test-folder.ts';
 
 const NAME = 'node-v22.1.0-linux-arm64';
-let folder: TemporaryDirectory;
+const folder = folderForAllTests('node-archive');
 const inFolder = (...names: readonly string[]): string => join(folder.path, ...names);
 
 beforeAll(async () => {
-  folder = await makeTemporaryDirectory('node-archive');
   mkdirSync(inFolder(NAME, 'bin'), { recursive: true });
   writeFileSync(inFolder(NAME, 'bin/node'), 'the program from the archive');
   writeFileSync(inFolder(NAME, 'LICENSE'), 'the licence from the archive');
   await runOrThrow('tar', ['czf', inFolder(`${NAME}.tar.gz`), '-C', folder.path, NAME]);
 });
-afterAll(() => folder.remove());
 
 test('the package has the architecture, the program and the licence of the archive', async () => {
   // No other test compresses a package, which takes a minute with a real Node.

@@ -1,10 +1,10 @@
 // The package of npm: it installs without a network, as everything is in its programs.
 import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../support/requirements.ts';
 import { runOrThrow } from '../support/run-command.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { folderForAllTests } from '../support/test-folder.ts';
 
 const programs = 'booth booth-keygen boothd geo geobooth-arbitrator geobooth-site geostore'.split(
   ' ',
@@ -12,17 +12,15 @@ const programs = 'booth booth-keygen boothd geo geobooth-arbitrator geobooth-sit
 const patience = { timeoutMs: 280_000 };
 
 describeWith(['linux', 'geobooth-build'], 'npm install -g', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('npm');
   const place = (name: string): string => join(folder.path, name);
 
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('npm');
     await runOrThrow('npm', ['pack', '--silent', '--pack-destination', folder.path], patience);
     const archive = readdirSync(folder.path).find((name) => name.endsWith('.tgz')) ?? '';
     const where = ['--global', '--offline', '--prefix', folder.path, '--cache', place('cache')];
     await runOrThrow('npm', ['install', ...where, place(archive)], patience);
   });
-  afterAll(() => folder.remove());
 
   test('gives all programs', async () => {
     expect(readdirSync(place('bin')).sort()).toEqual(programs);

@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createLab, type Lab } from '../lab/lab.ts';
 import { withBooth } from '../lab/plain-host.ts';
 import { describeWith } from '../support/requirements.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { makePackage } from './hosts.ts';
+import { folderForAllTests } from '../support/test-folder.ts';
 
 const needs = [
   ...(['linux', 'root', 'namespaces', 'geobooth-build'] as const),
@@ -14,22 +14,18 @@ const needs = [
 ] as const;
 
 describeWith(needs, 'the package on a host with booth', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('package');
   let lab: Lab;
   const say = (line: string): Promise<string> => lab.say('alpha', line);
 
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('package');
     const arch = process.arch === 'x64' ? 'amd64' : 'arm64';
     const places = { work: join(folder.path, 'work'), given: folder.path };
     const file = await makePackage(places, ['deb', arch, '--quick']);
     lab = await createLab({ boot: withBooth, hosts: [{ name: 'alpha', address: '192.0.2.1' }] });
     await say(`dpkg --install ${join(folder.path, file)}`);
   });
-  afterAll(async () => {
-    await lab.dispose();
-    await folder.remove();
-  });
+  afterAll(() => lab.dispose());
 
   test('booth has gone, and what needs booth stays', async () => {
     const status =

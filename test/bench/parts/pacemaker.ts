@@ -65,8 +65,7 @@ async function tieToAll(site: Host, tickets: readonly string[]): Promise<void> {
   const input = `<configuration><resources>
 <primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources>
 <constraints>${ties.join('')}</constraints></configuration>`;
-  const { code, stderr } = await site.exec('cibadmin', ['--modify', '--xml-pipe'], { input });
-  if (code !== 0) throw new Error(stderr);
+  await site.say('cibadmin --modify --xml-pipe', input);
 }
 
 /**

@@ -58,9 +58,5 @@ async function runResources(site: Host, count: number, ticket: string): Promise<
   );
   const input = `<configuration><resources>${resources.join('')}</resources>
 <constraints>${ties.join('')}</constraints></configuration>`;
-  for (const { code, stderr } of [
-    await site.exec('cibadmin', ['--modify', '--xml-pipe'], { input }),
-    await site.exec('crm_resource', ['--wait'], { timeoutMs: LIMIT_MS }),
-  ])
-    if (code !== 0) throw new Error(stderr);
+  await site.say('cibadmin --modify --xml-pipe && crm_resource --wait', input);
 }

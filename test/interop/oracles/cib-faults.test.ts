@@ -1,10 +1,9 @@
 // Compares geobooth's CIB validation with Pacemaker's schemas and crm_verify. Every CIB of the tests is checked
 // unchanged and with injected mistakes.
 import { readdirSync } from 'node:fs';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import type { Problem } from '../../../core/base/problem.ts';
 import { checkCib } from '../../../core/cluster/cib/check.ts';
 import { leftOut } from '../../../core/cluster/scheduler/explain/not-considered.ts';
@@ -28,8 +27,9 @@ import { withMistake } from '../mistake.ts';
 import { drawFrom } from '../random-cib/draw.ts';
 import { moreCibs } from '../../support/machine.ts';
 import { casePath } from '../../support/pacemaker-cases.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
 
-const SEED = 20_270_104;
+const SEED = Number(process.env['GEOBOOTH_SEED'] ?? 20_270_104);
 const MISTAKES = 3;
 /** One document in so many is shown to crm_verify, which takes a process and 0.1 s for each. */
 const VERIFIED = 8;
@@ -63,16 +63,14 @@ function withoutFencing(root: XmlElement): XmlElement {
 
 describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and geobooth', () => {
   let documents: readonly NamedCib[] = [];
-  let folder = '';
-  beforeAll(async () => {
+  const folder = folderForAllTests('faults');
+  beforeAll(() => {
     documents = cibsOfTests();
-    folder = await mkdtemp(join(tmpdir(), 'geobooth-faults-'));
   });
-  afterAll(() => rm(folder, { recursive: true }));
 
   /** The documents that their schemas allow. */
   async function allowed(of: readonly NamedCib[]): Promise<ReadonlySet<NamedCib>> {
-    const paths = new Map(of.map((one, index) => [join(folder, `${index}.xml`), one]));
+    const paths = new Map(of.map((one, index) => [join(folder.path, `${index}.xml`), one]));
     await Promise.all([...paths].map(([path, { root }]) => writeFile(path, writeXml(root))));
     const found = new Set<NamedCib>();
     for (const schema of new Set(of.map(({ root }) => schemaIn(root)))) {
@@ -90,7 +88,7 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and geobooth', ()
 
   /** What crm_verify says against a document; nothing when it only warns. */
   async function complaintsOf(root: XmlElement): Promise<string> {
-    const path = join(folder, 'verified.xml');
+    const path = join(folder.path, 'verified.xml');
     await writeFile(path, writeXml(root));
     const { stderr } = await runCommand('crm_verify', ['-V', '-x', path], noHurry);
     return /Errors found|validity error/.test(stderr) ? stderr : '';
@@ -140,7 +138,7 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and geobooth', ()
       <crm_config/><nodes/><resources>${resources}</resources><constraints/>${more}</configuration><status/></cib>`;
 
   async function upgraded(text: string): Promise<XmlElement> {
-    const path = join(folder, 'old.xml');
+    const path = join(folder.path, 'old.xml');
     await writeFile(path, text);
     await runCommand('cibadmin', ['--upgrade', '--force'], { ...noHurry, env: { CIB_file: path } });
     const root = xml(await readFile(path, 'utf8'));

@@ -1,11 +1,9 @@
 // Validates the CIBs that geo and the embedded cluster write against Pacemaker's schema.
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { emptyCib } from '../../../core/cluster/cib/empty.ts';
-import { geoProgram } from '../../../site/geo-with-kinds.ts';
 import {
   type XmlElement,
   childNamed,
@@ -16,14 +14,10 @@ import { readXml } from '../../../core/cluster/xml/read.ts';
 import { boot, commit, pass } from '../../site/embedded/host.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { noHurry, runCommand } from '../../support/run-command.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
+import { geoText } from '../../core/cli/geo/run-geo.ts';
 
 const schema = '/usr/share/pacemaker/pacemaker-3.9.rng';
-const noTerminal = {
-  out: () => undefined,
-  err: () => undefined,
-  isWatched: false,
-  isOutWatched: false,
-};
 
 const base = readFileSync(join(import.meta.dirname, '../../core/cli/geo/pcs/base.xml'), 'utf8');
 /** Groups of lines, each group worked on a CIB of its own. */
@@ -39,11 +33,7 @@ const scripts = readFileSync(
   });
 
 describeWith(['pacemaker-schemas', 'ocf-agents'], 'a CIB that geobooth writes', () => {
-  let folder = '';
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'geobooth-schema-'));
-  });
-  afterAll(() => rm(folder, { recursive: true }));
+  const folder = folderForAllTests('schema');
 
   const complaints = async (path: string): Promise<string> => {
     const { code, stderr } = await runCommand(
@@ -58,12 +48,12 @@ describeWith(['pacemaker-schemas', 'ocf-agents'], 'a CIB that geobooth writes', 
   it.each(scripts.map(({ title, lines }) => [title, lines] as const))(
     'is valid after geo commands: %s',
     async (title, lines) => {
-      const path = join(folder, `${title.replace(/[^a-z0-9]/gi, '-')}.xml`);
+      const path = join(folder.path, `${title.replace(/[^a-z0-9]/gi, '-')}.xml`);
       await writeFile(path, base);
       let changes = 0;
       for (const line of lines) {
         const words = line.split(/\s+/).filter((word) => word !== '');
-        if ((await geoProgram(['-f', path, ...words], noTerminal)) === 0) changes += 1;
+        if ((await geoText(['-f', path, ...words])).code === 0) changes += 1;
       }
       expect(changes).toBeGreaterThan(0);
       expect(await complaints(path)).toBe('');
@@ -90,7 +80,7 @@ describeWith(['pacemaker-schemas', 'ocf-agents'], 'a CIB that geobooth writes', 
     pass(host, 15_000);
     expect(host.disk.length).toBeGreaterThan(2);
     for (const [index, document] of host.disk.entries()) {
-      const path = join(folder, `state-${index}.xml`);
+      const path = join(folder.path, `state-${index}.xml`);
       await writeFile(path, writeXml(document));
       expect(await complaints(path)).toBe('');
     }

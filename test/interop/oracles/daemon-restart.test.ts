@@ -6,8 +6,8 @@ import { formatXml } from '../../../core/cluster/xml/element.ts';
 import { boothCluster, harmful, harmless } from '../../core/cli/geo/doctor/booth-dependents.ts';
 import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { runOrThrow } from '../../support/run-command.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { noHurry, runOrThrow } from '../../support/run-command.ts';
+import { folderForThisTest } from '../../support/test-folder.ts';
 
 const RESTART = `set -e
 settle() { for _ in 1 2 3; do crm_simulate --simulate --xml-file "$CIB_file" --save-output "$CIB_file"; done; }
@@ -23,17 +23,16 @@ const variants = [
 
 describeWith(['linux', 'pacemaker-tools'], 'a restart of the daemon in crm_simulate', () => {
   test.each(variants)('%s', async (_, { stops, ...parts }) => {
-    const folder = await makeTemporaryDirectory('daemon-restart');
-    try {
-      const file = join(folder.path, 'cib.xml');
-      writeFileSync(file, formatXml(cibDocument(boothCluster(parts, true))));
-      const { stdout } = await runOrThrow('bash', ['-c', RESTART], { env: { CIB_file: file } });
-      const stopped = [...stdout.matchAll(/Resource action: (\w+)\S* +(?:stop|demote) on/g)];
-      expect([...new Set(stopped.map(([, id]) => id))].toSorted()).toEqual(
-        ['daemon', ...stops].toSorted(),
-      );
-    } finally {
-      await folder.remove();
-    }
+    const folder = await folderForThisTest('daemon-restart');
+    const file = join(folder.path, 'cib.xml');
+    writeFileSync(file, formatXml(cibDocument(boothCluster(parts, true))));
+    const { stdout } = await runOrThrow('bash', ['-c', RESTART], {
+      ...noHurry,
+      env: { CIB_file: file },
+    });
+    const stopped = [...stdout.matchAll(/Resource action: (\w+)\S* +(?:stop|demote) on/g)];
+    expect([...new Set(stopped.map(([, id]) => id))].toSorted()).toEqual(
+      ['daemon', ...stops].toSorted(),
+    );
   });
 });

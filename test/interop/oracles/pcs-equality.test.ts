@@ -2,7 +2,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geoProgram } from '../../../site/geo-with-kinds.ts';
 import {
   type XmlElement,
   childNamed,
@@ -11,12 +10,10 @@ import {
 } from '../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../core/cluster/xml/read.ts';
 import { describeWith } from '../../support/requirements.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
 import { readScripts, type Script } from '../../core/cli/geo/pcs/equal-lines.ts';
 import { startPcs, type PcsProcess } from '../../core/cli/geo/pcs/pcs-process.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
+import { geoText } from '../../core/cli/geo/run-geo.ts';
 
 const base = readFileSync(join(import.meta.dirname, '../../core/cli/geo/pcs/base.xml'), 'utf8');
 
@@ -34,24 +31,13 @@ function configurationIn(path: string): string {
   return configuration === null ? '' : formatXml(sorted(configuration));
 }
 
-async function geo(args: readonly string[]): Promise<{ code: number; text: string }> {
-  let text = '';
-  const say = (part: string): void => void (text += part);
-  const terminal = { out: say, err: say, isWatched: false, isOutWatched: false };
-  return { code: await geoProgram(args, terminal), text };
-}
-
 describeWith(['linux', 'pcs', 'ocf-agents'], 'geo and pcs', () => {
-  let folder: TemporaryDirectory;
+  const folder = folderForAllTests('pcs');
   let processes: readonly PcsProcess[] = [];
-  beforeAll(async () => {
-    folder = await makeTemporaryDirectory('pcs');
+  beforeAll(() => {
     processes = [startPcs(folder.path), startPcs(folder.path)];
   });
-  afterAll(async () => {
-    await Promise.all(processes.map((one) => one.close()));
-    await folder.remove();
-  });
+  afterAll(() => Promise.all(processes.map((one) => one.close())));
 
   async function runScript({ name, lines }: Script, pcs: PcsProcess): Promise<readonly string[]> {
     const [ours, theirs] = ['geo', 'pcs'].map((who) => join(folder.path, `${name}.${who}.xml`));
@@ -64,15 +50,15 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo and pcs', () => {
       const before = configurationIn(ours);
       const answers = [
         ...(only === 'geo' ? [] : [{ who: 'pcs', ...(await pcs.run(['-f', theirs, ...words])) }]),
-        ...(only === 'pcs' ? [] : [{ who: 'geo', ...(await geo(['-f', ours, ...words])) }]),
+        ...(only === 'pcs' ? [] : [{ who: 'geo', ...(await geoText(['-f', ours, ...words])) }]),
       ];
       const line = `${name}: ${words.join(' ')}`;
       for (const { who, code, text } of answers) {
         if ((code !== 0) !== isRefused) wrong.push(`${line}\n  ${who} exits with ${code}: ${text}`);
       }
-      const [pcsText, geoText] = answers.map(({ text }) => comparable(text, words));
-      if (isShown && pcsText !== geoText) {
-        wrong.push(`${line}\n${difference(geoText ?? '', pcsText ?? '')}`);
+      const [byPcs, byGeo] = answers.map(({ text }) => comparable(text, words));
+      if (isShown && byPcs !== byGeo) {
+        wrong.push(`${line}\n${difference(byGeo ?? '', byPcs ?? '')}`);
       }
       const [after, expected] = [configurationIn(ours), configurationIn(theirs)];
       if (isRefused && after !== before) wrong.push(`${line}\n  geo refuses, and changes the CIB`);

@@ -1,9 +1,8 @@
 // Runs random CIBs through geobooth's scheduler and the installed Pacemaker, and compares the actions and the
 // resulting state.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { noHurry, runCommand } from '../../support/run-command.ts';
 import { type Decision, decidedByPacemaker, decidedByUs } from '../decisions.ts';
@@ -16,6 +15,7 @@ import {
 } from '../random-cib/capacity.ts';
 import { randomCib } from '../random-cib/document.ts';
 import { withGuests } from '../random-cib/guests.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
 
 /** Few enough for the time limit of a test on a busy machine. */
 const PART = 10;
@@ -81,19 +81,13 @@ const parts = kinds.flatMap((kind) =>
 );
 
 describeWith(['crm-simulate'], 'Pacemaker and geobooth', () => {
-  let folder = '';
-  beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'geobooth-oracle-'));
-  });
-  afterAll(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const folder = folderForAllTests('oracle');
 
   it.each(parts)('make the same decisions for %s: ten seeds from %i', async (_, from, kind) => {
     let compared = 0;
     for (let seed = from; seed < from + PART; seed += 1) {
       const text = kind.textOf(seed);
-      const theirs = await askPacemaker(text, join(folder, 'cib.xml'), folder);
+      const theirs = await askPacemaker(text, join(folder.path, 'cib.xml'), folder.path);
       if (theirs === null) continue;
       compared += 1;
       const [ours, expected] = [decidedByUs(text), theirs].map((one) => ({

@@ -2,13 +2,10 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { pacemakerReports } from '../../../site/io/pacemaker/reports.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
+import { folderForEachTest } from '../../support/test-folder.ts';
 
 const GROUPS = 250;
 const members = ['a', 'b', 'c', 'd'];
@@ -46,20 +43,14 @@ function largeCib(): string {
 }
 
 describeWith(['linux', 'pcs', 'geobooth-build'], 'a large Pacemaker site', () => {
-  let folder: TemporaryDirectory;
-  const inherited = process.env['CIB_file'];
-  beforeEach(async () => {
-    folder = await makeTemporaryDirectory('large-site');
+  const folder = folderForEachTest('large-site');
+  beforeEach(() => {
     mkdirSync(join(folder.path, 'cluster'));
     const path = join(folder.path, 'cluster', 'cib.xml');
     writeFileSync(path, largeCib());
-    process.env['CIB_file'] = path;
+    vi.stubEnv('CIB_file', path);
   });
-  afterEach(async () => {
-    if (inherited === undefined) Reflect.deleteProperty(process.env, 'CIB_file');
-    else process.env['CIB_file'] = inherited;
-    await folder.remove();
-  });
+  afterEach(() => void vi.unstubAllEnvs());
 
   test('says what runs under its tickets, and what still does under a lost one', async () => {
     const look = [process.execPath, join(distDirectory, 'geobooth-look')];

@@ -23,8 +23,8 @@ import { startProcess, type BackgroundProcess } from '../../support/background-p
 import { storePrograms } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { runOrThrow } from '../../support/run-command.ts';
-import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
 
 const address = '127.0.229.1';
 /** Below the ports that other tests draw. */
@@ -46,7 +46,7 @@ const read = (profile: Profile) => use(profile, (store) => store.get({ known: nu
 
 describeWith(['linux', 'object-stores'], 'real object stores', () => {
   const servers: BackgroundProcess[] = [];
-  let directory: Awaited<ReturnType<typeof makeTemporaryDirectory>>;
+  const directory = folderForAllTests('stores');
 
   async function start(
     name: keyof typeof ports,
@@ -64,8 +64,8 @@ describeWith(['linux', 'object-stores'], 'real object stores', () => {
   }
 
   beforeAll(async () => {
-    directory = await makeTemporaryDirectory('stores');
     const createContainer = `${container}?restype=container&${azure.sas_token}`;
+    const emptyPut = ['curl', '-fsS', '--noproxy', '*', '-X', 'PUT', '-d', ''];
     await Promise.all([
       start('seaweed', seaweedLine, signedCurl('PUT', bucket(ports.seaweed))),
       start(
@@ -73,17 +73,7 @@ describeWith(['linux', 'object-stores'], 'real object stores', () => {
         (place) => seaweedLine(place, { program: storePrograms.oldSeaweed }),
         signedCurl('PUT', bucket(ports.oldSeaweed)),
       ),
-      start('azurite', azuriteLine, [
-        'curl',
-        '-fsS',
-        '--noproxy',
-        '*',
-        '-X',
-        'PUT',
-        '-d',
-        '',
-        createContainer,
-      ]),
+      start('azurite', azuriteLine, [...emptyPut, createContainer]),
     ]);
   });
   afterAll(async () => {
@@ -92,7 +82,6 @@ describeWith(['linux', 'object-stores'], 'real object stores', () => {
       rmSync(`/tmp/seaweedfs-${part}-grpc-${String(ports.seaweed + 4 + index)}.sock`, {
         force: true,
       });
-    await directory.remove();
   });
 
   test.each([

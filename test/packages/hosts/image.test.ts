@@ -7,29 +7,21 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { addressOf, type BoothRing, createBoothRing, ticketLines } from '../../lab/booth-ring.ts';
 import { runOrThrow } from '../../support/run-command.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { packageAt } from './packages.ts';
+import { folderForAllTests } from '../../support/test-folder.ts';
 
 const LONG = { timeoutMs: 60_000, everyMs: 1000 };
-let folder: TemporaryDirectory;
+const folder = folderForAllTests('image');
 let ring: BoothRing;
 let config: { User: string; Entrypoint: string[]; Cmd: string[]; Healthcheck: { Test: string[] } };
 const path = (...names: readonly string[]): string => join(folder.path, ...names);
 
 beforeAll(async () => {
-  folder = await makeTemporaryDirectory('image');
   const file = await packageAt('image.tar');
   const [archive, layout] = [`docker-archive:${file}`, `${path('oci')}:latest`];
   const slow = { timeoutMs: 300_000 };
-  await runOrThrow(
-    'skopeo',
-    ['copy', archive, `oci:${layout}`],
-    slow,
-  );
+  await runOrThrow('skopeo', ['copy', archive, `oci:${layout}`], slow);
   await runOrThrow('umoci', ['unpack', '--image', layout, path('bundle')], slow);
   await runOrThrow('tar', ['xf', file, '-C', folder.path, 'config.json']);
   ({ config } = JSON.parse(readFileSync(path('config.json'), 'utf8')));
@@ -39,10 +31,7 @@ beforeAll(async () => {
     key: 'the key of the ring\n',
   });
 });
-afterAll(async () => {
-  await ring.lab.dispose();
-  await folder.remove();
-});
+afterAll(() => ring.lab.dispose());
 
 const inImage = (...line: readonly string[]): readonly string[] => [
   `--userspec=${config.User}`,
