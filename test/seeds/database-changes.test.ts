@@ -3,11 +3,8 @@ import { expect, test } from 'vitest';
 import { enumerate, faults } from '../simulation/changes/database-changes.ts';
 import { loadMutant } from '../simulation/mutants/build-mutant.ts';
 
-const PATIENT = { timeout: 120_000 };
-
 test.each(['witness add', 'witness add, repeated'])(
   '%s is safe between any two steps',
-  PATIENT,
   async (name) => {
     const { violation, trials } = await enumerate(name);
     expect(violation).toBeNull();
@@ -93,7 +90,7 @@ test.each([
     fault: 'the command is killed',
     finds: 'not complete',
   },
-])('the enumeration finds $name', PATIENT, async ({ operation, fault, finds, ...mutant }) => {
+])('the enumeration finds $name', async ({ operation, fault, finds, ...mutant }) => {
   const mutated = await loadMutant('test/simulation/changes/database-changes.ts', mutant);
   expect((await mutated.enumerate(operation, [fault])).violation).toContain(finds);
 });

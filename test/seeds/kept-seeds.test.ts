@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { faultKinds } from '../simulation/draw-faults.ts';
 import { allHazards, seedsWith } from '../simulation/hazards/all.ts';
 import { expectOnly, keptSeeds } from '../simulation/kept-seeds.ts';
-import { runPlan, type SeedResult } from '../simulation/run-seed.ts';
+import { playOnce } from '../simulation/play-once.ts';
+import { runPlan } from '../simulation/run-seed.ts';
 import { planOfSeed, type ThemedSeed } from '../simulation/themed-seed.ts';
 
 /** An older reduction may have dropped half of a change of members, and then fails for another reason than its seed. */
@@ -12,16 +13,11 @@ const replayed = keptSeeds.filter(({ plans }) =>
 );
 const sample = replayed.filter(({ theme }) => theme === null);
 
-const results = new Map<ThemedSeed, Promise<SeedResult>>();
-function playOnce(kept: ThemedSeed): Promise<SeedResult> {
-  const result = results.get(kept) ?? runPlan(planOfSeed(kept));
-  results.set(kept, result);
-  return result;
-}
+const played = playOnce((kept: ThemedSeed) => runPlan(planOfSeed(kept)));
 
 test.for(replayed)('a kept seed causes no new violation: $line', async (kept) => {
   expect(Number.isSafeInteger(kept.seed)).toBe(true);
-  expectOnly(kept.failing, (await playOnce(kept)).violations);
+  expectOnly(kept.failing, (await played(kept)).violations);
 });
 
 test.for(allHazards)('at least three of these seeds have the hazard $name', (hazard) => {
@@ -32,7 +28,7 @@ test.for(allHazards)('at least three of these seeds have the hazard $name', (haz
 test('in these seeds, every kind of fault strikes and the rings work', async () => {
   const seen = new Map<string, number>();
   for (const kept of sample)
-    for (const [what, count] of Object.entries((await playOnce(kept)).counts))
+    for (const [what, count] of Object.entries((await played(kept)).counts))
       seen.set(what, (seen.get(what) ?? 0) + count);
   const rarerThan = (least: number, all: readonly string[]) =>
     all.filter((what) => (seen.get(what) ?? 0) < least);

@@ -2,11 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { afterAbsence, enumerate, faults, operations } from '../simulation/changes/ring-changes.ts';
 
-const LONG_MS = 600_000;
-
 describe.each(Object.keys(operations))('%s', (name) => {
   // At the holder, the command dies with it. At the standby, it sees the holder die.
-  test.each(faults)('is safe if %s', { timeout: LONG_MS }, async (fault) => {
+  test.each(faults)('is safe if %s', async (fault) => {
     for (const at of /dies|second/.test(fault) ? 'AB' : 'B') {
       const { cases, violations } = await enumerate(name, at, fault);
       expect(violations).toEqual([]);
@@ -14,7 +12,7 @@ describe.each(Object.keys(operations))('%s', (name) => {
     }
   });
 
-  test('is safe with members of release 0.6.0', { timeout: LONG_MS }, async () => {
+  test('is safe with members of release 0.6.0', async () => {
     expect(
       (await enumerate(name, 'B', 'the command is killed', { oldRelease: 'ACDE' })).violations,
     ).toEqual([]);

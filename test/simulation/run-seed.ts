@@ -1,5 +1,5 @@
 /**
- * Runs a seed, or a plan: an hour of a ring's life with faults, then time to come to rest. What
+ * Runs a plan: an hour of a ring's life with faults, then time to come to rest. What
  * breaks a promise comes back as violations, what struck as counts.
  */
 import { loadKey, type AuthKey } from '../../core/ring/wire/authentication.ts';
@@ -11,7 +11,6 @@ import { neighboursFirst } from './checkers/neighbours-first.ts';
 import { runControlPlanes } from './control/control-plane.ts';
 import { keptDatabase } from './database/database.ts';
 import { keptDrbd } from './drbd/drbd.ts';
-import { drawPlan } from './draw-plan.ts';
 import { hand, startDaemon } from '../../site/simulation/engine/daemon.ts';
 import { createRing, runUntil, type Ring } from '../../site/simulation/engine/ring.ts';
 import type { ExceptionName } from './exceptions.ts';
@@ -56,10 +55,6 @@ export interface SeedResult {
   /** Everything that happened. */
   readonly events: number;
 }
-
-/** Runs the plan that the seed stands for. */
-export const runSeed = (seed: number, options: SeedOptions = {}): Promise<SeedResult> =>
-  runPlan(drawPlan(seed), options);
 
 /** Runs a plan as it stands. */
 export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<SeedResult> {

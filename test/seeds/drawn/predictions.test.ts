@@ -1,18 +1,25 @@
 /** A site that status calls ready takes over in the predicted time. `npm run sim -- --predictions` tries many more. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { drawPlan } from '../../simulation/draw-plan.ts';
 import { drawWitnessPlan } from '../../simulation/draw-witness.ts';
+import { playOnce } from '../../simulation/play-once.ts';
 import { tryPrediction } from '../../simulation/predictions/try-prediction.ts';
 import { isFixedSample, sampleSeeds } from '../../simulation/sample-seeds.ts';
 
-test.each([
+describe.each([
   ['arbitrators', drawPlan, sampleSeeds(100, 15)],
   ['a witness', drawWitnessPlan, sampleSeeds(0, 30)],
-])('predictions in rings with %s are correct', async (_, draw, seeds) => {
-  const outcomes = [];
-  for (const seed of seeds)
-    outcomes.push({ seed, ...(await tryPrediction(seed, undefined, draw)) });
-  expect(outcomes.filter(({ kind }) => kind === 'wrong')).toEqual([]);
+])('with %s', (_, draw, seeds) => {
+  const tried = playOnce((seed: number) => tryPrediction(seed, undefined, draw));
+
+  test.each(seeds)('seed %i gives no wrong prediction', async (seed) => {
+    expect(await tried(seed)).not.toMatchObject({ kind: 'wrong' });
+  });
+
   if (isFixedSample)
-    expect(outcomes.filter(({ kind }) => kind === 'right').length).toBeGreaterThan(3);
+    test('several of the seeds call a site ready', async () => {
+      let right = 0;
+      for (const seed of seeds) right += Number((await tried(seed)).kind === 'right');
+      expect(right).toBeGreaterThan(3);
+    });
 });

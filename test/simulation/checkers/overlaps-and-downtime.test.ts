@@ -79,8 +79,14 @@ test('a start beside a stop is a violation without an exception', async () => {
   expect(text).toContain('db runs at B while A is still stopping it');
 });
 
-test('a failover that does not happen is a violation', async () => {
-  const plan = planWith([isolated, { ...atA, host: 'B', kind: 'handler-refuses' }]);
+test.each([
+  ['with an isolated holder', isolated],
+  [
+    'with a holder that can still send',
+    { ...isolated, from: ['B', 'C'], to: ['A'], isOneWay: true },
+  ],
+])('a failover that does not happen is a violation, %s', async (_, partition) => {
+  const plan = planWith([partition, { ...atA, host: 'B', kind: 'handler-refuses' }]);
   const text = await reportsWithout(
     { ...plan, tickets: plan.tickets.map((ticket) => ({ ...ticket, hasHandler: true })) },
     recovery,

@@ -1,5 +1,5 @@
 /** For each assertion of `core/ring/ticket` a fault that makes it fail: the ticket freezes, and says which claim. */
-import type { Edit, Mutant } from './mutant.ts';
+import { ticketEdit, type Mutant } from './mutant.ts';
 
 type Change = readonly [file: string, find: string, replace: string];
 
@@ -203,12 +203,6 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
   ],
 ];
 
-const editOf = ([file, find, replace]: Change): Edit => ({
-  file: `core/ring/ticket/${file}.ts`,
-  find,
-  replace,
-});
-
 /** What these mutants need is rare in seeds drawn freely: a lost memory, or a voter in a later term than the holder. */
 const themes: Readonly<Record<string, string>> = {
   'a lease rests on the own promise': 'halves-of-four',
@@ -231,7 +225,7 @@ export const claimMutants: readonly Mutant[] = claims.map(([rule, claim, ...chan
   name: `claim-${claim.toLowerCase().replaceAll(/[^a-z]+/g, '-')}`,
   rule,
   recreates: `it is not true any more that ${claim}`,
-  edits: changes.map(editOf),
+  edits: changes.map((change) => ticketEdit(...change)),
   seeds: 20,
   firstSeed: firstSeeds[claim] ?? 0,
   ...(themes[claim] === undefined ? {} : { theme: themes[claim] }),

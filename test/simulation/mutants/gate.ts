@@ -1,13 +1,7 @@
 /** Mutants of the gate (R9). The explorer must find an overlap of the service, or a token that has not grown, for each. */
 import type { Search } from '../explore/explore.ts';
 import type { FaultKind } from '../explore/faults.ts';
-import type { Edit, Mutant } from './mutant.ts';
-
-const edit = (file: string, find: string, replace: string): Edit => ({
-  file: `core/ring/ticket/${file}.ts`,
-  find,
-  replace,
-});
+import { ticketEdit as edit, type Mutant } from './mutant.ts';
 
 /** Naming the kinds saves time. The complete search with as many faults has the same schedules. */
 const within = (faults: number, ...kinds: FaultKind[]): Search => ({ faults, kinds });

@@ -48,6 +48,13 @@ interface Fault {
   readonly claim?: string;
 }
 
+/** An edit of a module in `core/ring/ticket`, which is named without its folder and extension. */
+export const ticketEdit = (module: string, find: string, replace: string): Edit => ({
+  file: `core/ring/ticket/${module}.ts`,
+  find,
+  replace,
+});
+
 const withoutAssertions: Edit = {
   file: 'core/base/assert.ts',
   find: '  if (!condition) throw new AssertionFailure(claim);\n',

@@ -104,25 +104,20 @@ test.each(cases)(
       }
     expect(failures).toEqual([]);
   },
-  180_000,
 );
 
-test.each(cases.slice(1, 4))(
-  'R25: %s with %s never undoes a revoke',
-  async (_, ring, items) => {
-    const failures: string[] = [];
-    let revoked = 0;
-    for (const atMs of await momentsOf(planWith(ring, items)))
-      for (const site of 'AB') {
-        const played = await play(
-          planWith(ring, [...items, revoke(site, atMs)]),
-          `${site} at ${atMs}`,
-        );
-        failures.push(...played.failures);
-        if (played.counts['runs'] === 1) revoked += 1;
-      }
-    expect(failures).toEqual([]);
-    expect(revoked).toBeGreaterThan(3);
-  },
-  180_000,
-);
+test.each(cases.slice(1, 4))('R25: %s with %s never undoes a revoke', async (_, ring, items) => {
+  const failures: string[] = [];
+  let revoked = 0;
+  for (const atMs of await momentsOf(planWith(ring, items)))
+    for (const site of 'AB') {
+      const played = await play(
+        planWith(ring, [...items, revoke(site, atMs)]),
+        `${site} at ${atMs}`,
+      );
+      failures.push(...played.failures);
+      if (played.counts['runs'] === 1) revoked += 1;
+    }
+  expect(failures).toEqual([]);
+  expect(revoked).toBeGreaterThan(3);
+});

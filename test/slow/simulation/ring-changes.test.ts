@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import { loadMutant } from '../../simulation/mutants/build-mutant.ts';
 import { afterAbsence, enumerate } from '../../simulation/changes/ring-changes.ts';
 
-const LONG_MS = 600_000;
 const SECOND = 'a second operation runs';
 const KILLED = 'the command is killed';
 
@@ -12,13 +11,13 @@ test.each([
   ['member add', 'A', 'the standby dies'],
   ['member remove', 'B', SECOND],
   ['member replace', 'B', 'the holder dies'],
-])('%s at %s is safe if %s', { timeout: LONG_MS }, async (name, at, fault) => {
+])('%s at %s is safe if %s', async (name, at, fault) => {
   const { cases, violations } = await enumerate(name, at, fault);
   expect(violations).toEqual([]);
   expect(cases).toBeGreaterThan(2);
 });
 
-test('a site that was away loses no change of the others', { timeout: LONG_MS }, async () => {
+test('a site that was away loses no change of the others', async () => {
   expect(await afterAbsence('ticket tune', 2)).toEqual({ losers: [], codes: ['config-newer'] });
 });
 
@@ -55,26 +54,18 @@ test.each([
     scenario: ['member remove', 'B', KILLED],
     found: 'the repeated command fails',
   },
-])(
-  'the enumeration fails if $name',
-  { timeout: LONG_MS },
-  async ({ scenario, found, ...mutant }) => {
-    const broken = await loadMutant('test/simulation/changes/ring-changes.ts', mutant);
-    expect(
-      (await broken.enumerate(...scenario, { lastBoundary: 1 })).violations.join('\n'),
-    ).toContain(found);
-  },
-);
+])('the enumeration fails if $name', async ({ scenario, found, ...mutant }) => {
+  const broken = await loadMutant('test/simulation/changes/ring-changes.ts', mutant);
+  expect(
+    (await broken.enumerate(...scenario, { lastBoundary: 1 })).violations.join('\n'),
+  ).toContain(found);
+});
 
-test(
-  'a site that was away reverts a change if only revision numbers are compared',
-  async () => {
-    const broken = await loadMutant('test/simulation/changes/ring-changes.ts', {
-      file: 'core/operations/config/plan-versions.ts',
-      find: 'isUnknown || ',
-      replace: '',
-    });
-    expect((await broken.afterAbsence('ticket tune', 2)).losers).toEqual(['A', 'C']);
-  },
-  LONG_MS,
-);
+test('a site that was away reverts a change if only revision numbers are compared', async () => {
+  const broken = await loadMutant('test/simulation/changes/ring-changes.ts', {
+    file: 'core/operations/config/plan-versions.ts',
+    find: 'isUnknown || ',
+    replace: '',
+  });
+  expect((await broken.afterAbsence('ticket tune', 2)).losers).toEqual(['A', 'C']);
+});
