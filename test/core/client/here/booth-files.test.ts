@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { geo as geoTable } from '../../../../site/geo-with-kinds.ts';
 import { readLocalFile } from '../../../../core/client/here/config-file.ts';
 import { lockFolder } from '../../../../core/host/lock-file.ts';
@@ -244,6 +244,9 @@ describe('geo booth ticket', () => {
   });
 
   test('of many at once each has its change', async () => {
+    // A command waits 10 s for the lock. On a busy machine, the five before it take longer.
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
     const all = Array.from({ length: 6 }, (_, index) => line(`ticket add t${index}`));
     expect((await Promise.all(all)).map(({ code }) => code)).toEqual([0, 0, 0, 0, 0, 0]);
     expect(text('ring.conf').match(/^ticket = "t[0-5]"$/gm)).toHaveLength(6);
