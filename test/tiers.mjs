@@ -52,7 +52,7 @@ export const tiers = {
     },
     fuzz: { folder: 'test/fuzz', workers: 1 },
     oracles: { folder: 'test/interop/oracles', workers: '100%' },
-    processes: { folder: 'test/processes', workers: 3 },
+    processes: { folder: 'test/processes', workers: 3, maxConcurrency: 3 },
     timing: { folder: 'test/bench/timing', workers: 1 },
     chaos: { folder: 'test/processes/chaos', workers: 1, maxConcurrency: 4 },
     soak: { folder: 'test/processes/soak', workers: 1 },

@@ -98,13 +98,13 @@ async function setUp(run: Run): Promise<Scene> {
   });
   run.members = members;
   run.pages = pages;
-  const logs = Object.values(ring.members).map((member) =>
-    followLog(member, ({ title }, message) => {
-      run.narrator.news(title, message.replace(`${ticket}: `, ''));
-    }),
-  );
+  const logs = Object.values(ring.members).map((one) => ({
+    title: one.title,
+    read: followLog(one),
+  }));
   const tellNews = (): void => {
-    for (const log of logs) log.look();
+    for (const { title, read } of logs)
+      for (const message of read()) run.narrator.news(title, message.replace(`${ticket}: `, ''));
   };
   run.news = setInterval(tellNews, NEWS_EVERY_MS);
   const { narrator, measured } = run;
@@ -131,9 +131,9 @@ async function takeDown(run: Run, failure: Failure): Promise<string | null> {
   await run.members?.end();
   await run.pages?.stop();
   if (run.ring === null) return null;
-  const { folder, keyFile } = run.ring;
+  const { folder, ring } = run.ring;
   const isKept = failure !== null && failure !== interrupted;
-  await rm(isKept ? keyFile : folder, { recursive: true, force: true });
+  await rm(isKept ? ring.keyPathOf(1) : folder, { recursive: true, force: true });
   return isKept ? folder : null;
 }
 

@@ -1,27 +1,18 @@
-// Starts, stops and kills the members of the ring, and runs the client programs that query them.
+// Starts, stops and kills the members of the ring, and keeps track of their processes.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { assert } from '../../core/base/assert.ts';
 import { bootClock, bootId } from '../../core/host/boot-clock.ts';
 import { journalPath } from '../../core/daemon/journal/journal.ts';
 import { readJournal } from '../../core/daemon/journal/journal-format.ts';
 import { remember } from '../../core/ring/member/journal-entry.ts';
-import { parseTicketList, type ListedTicket } from '../../core/client/ticket-list.ts';
 import { describeEnd } from '../support/background-process.ts';
-import { type Daemon, daemonArguments, startDaemon, untilServing } from '../support/ring-daemon.ts';
-import { runCommand, type CommandOutcome } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { lastLines } from './log-lines.ts';
-import { isAlive, killAll, markOf, processesOf, type OwnProcess } from './own-processes.ts';
-import { programPath, ticket, type DemoRing, type MemberKey, type PlannedMember } from './plan.ts';
+import { isAlive, killAll, processesOf, type OwnProcess } from './own-processes.ts';
+import { ticket, type DemoRing, type MemberKey, type PlannedMember } from './plan.ts';
 
 export interface Members {
-  /** Starts the daemon as an administrator would; does not wait until it serves. */
+  /** Starts the daemon as an administrator would, and waits until it serves. */
   start(key: MemberKey): Promise<void>;
-  /** Waits until the member answers `booth list`; fails at once if its daemon has ended. */
-  untilServing(key: MemberKey): Promise<void>;
-  /** The ticket in the member's answer to `booth list`. */
-  list(key: MemberKey): Promise<ListedTicket>;
   /** Sends SIGTERM and waits for the end. */
   stop(key: MemberKey): Promise<void>;
   /** Kills the daemon, its guard and its services at once, as a power failure would. */
@@ -34,12 +25,10 @@ export interface Members {
   end(): Promise<void>;
 }
 
-const SERVING_MS = 15_000;
 const STOPPING_MS = 15_000;
 
 /** Starts no daemon yet. */
 export function openMembers(ring: DemoRing): Members {
-  const running = new Map<MemberKey, Daemon>();
   const everSeen = new Map<string, OwnProcess>();
   let isEnded = false;
   const note = (): void => {
@@ -47,27 +36,14 @@ export function openMembers(ring: DemoRing): Members {
       everSeen.set(`${String(own.pid)} ${own.startedAt}`, own);
     }
   };
-  const list = (key: MemberKey): Promise<ListedTicket> => listTicket(ring, ring.members[key]);
-  const daemonOf = (key: MemberKey): Daemon => {
-    const daemon = running.get(key);
-    assert(daemon !== undefined, `${key} was started`);
-    return daemon;
-  };
   return {
     start: async (key) => {
       if (isEnded) throw new Error('the demo is ending');
-      running.set(key, await startMember(ring.members[key]));
-    },
-    list,
-    untilServing: async (key) => {
-      // The demo prints the logs separately, so the error does not repeat them.
-      const daemon = { ...daemonOf(key), output: () => '' };
-      await untilServing(daemon, () => list(key), { timeoutMs: SERVING_MS, everyMs: 50 }).finally(
-        note,
-      );
+      const { number, logFile } = ring.members[key];
+      await ring.ring.start(number, { logFile, isDetached: true }).finally(note);
     },
     stop: async (key) => {
-      const { name, signal, end } = daemonOf(key);
+      const { name, signal, end } = ring.ring.member(ring.members[key].number);
       note();
       signal('SIGTERM');
       const wait = { timeoutMs: STOPPING_MS, everyMs: 20 };
@@ -88,53 +64,6 @@ export function openMembers(ring: DemoRing): Members {
       await killAll(ring.folder);
     },
   };
-}
-
-function startMember(plan: PlannedMember): Promise<Daemon> {
-  const { address, stateDirectory: stateDir, folder, logFile } = plan;
-  const place = {
-    config: plan.configuration,
-    address,
-    stateDir,
-    lockPath: join(folder, 'booth.pid'),
-  };
-  return startDaemon({
-    name: `the daemon of ${plan.title}`,
-    command: [programPath('boothd'), ...daemonArguments(place)],
-    env: { HA_RSCTMP: join(folder, 'runtime'), ...markOf(folder) },
-    logFile,
-    isDetached: true,
-  });
-}
-
-/** Runs a client program; on failure throws with its error output. */
-export async function runClient(
-  ring: DemoRing,
-  program: 'booth' | 'geo',
-  args: readonly string[],
-  timeoutMs = 60_000,
-): Promise<CommandOutcome> {
-  const line = [...args, '-c', ring.configuration];
-  const outcome = await runCommand(programPath(program), line, {
-    timeoutMs,
-    env: markOf(ring.folder),
-  });
-  if (outcome.code === 0) return outcome;
-  throw new Error(
-    `${program} ${args.join(' ')}: ${describeEnd(outcome)}: ${outcome.stderr.trim()}`,
-  );
-}
-
-async function listTicket(ring: DemoRing, plan: PlannedMember): Promise<ListedTicket> {
-  const args = ['list', '-s', plan.address, '--request-timeout', '2'];
-  const { stdout } = await runClient(ring, 'booth', args, 10_000);
-  const listing = parseTicketList(stdout);
-  const listed = listing.ok
-    ? listing.value.tickets.find((one) => one.ticket === ticket)
-    : undefined;
-  if (listed === undefined)
-    throw new Error(`booth list has no line of ${ticket}: ${stdout.trim()}`);
-  return listed;
 }
 
 /**

@@ -1,6 +1,7 @@
 // Names, addresses and paths of the members of the demo.
-import { realpathSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import type { Ring } from '../processes/ring.ts';
+import { distDirectory } from '../support/machine.ts';
 
 export const ticket = 'apacheticket';
 
@@ -14,7 +15,8 @@ export interface PlannedMember {
   readonly key: MemberKey;
   /** Name in the output. */
   readonly title: string;
-  readonly role: 'site' | 'arbitrator';
+  /** Its number in the ring. */
+  readonly number: number;
   readonly address: string;
   /** Holds all files of this member. */
   readonly folder: string;
@@ -27,18 +29,13 @@ export interface PlannedMember {
 }
 
 export interface DemoRing {
+  readonly ring: Ring;
   readonly folder: string;
-  readonly configuration: string;
-  readonly keyFile: string;
-  readonly port: number;
   readonly pagePort: number;
   readonly members: Readonly<Record<MemberKey, PlannedMember>>;
 }
 
-/** The folder of this program, links resolved: it holds the other programs too. */
-export const programsFolder = (): string => dirname(realpathSync(process.argv[1] ?? ''));
-
-export const programPath = (name: string): string => join(programsFolder(), name);
+export const programPath = (name: string): string => join(distDirectory, name);
 
 export const pageUrl = ({ pagePort }: DemoRing, { address }: PlannedMember): string =>
   `http://${address}:${String(pagePort)}/`;

@@ -12,7 +12,7 @@ export function introduction(ring: DemoRing): string {
     row(second.title, second.address, pageUrl(ring, second)),
     row(arbitrator.title, arbitrator.address, 'only votes'),
     `\n  ticket ${ticket}: expire ${String(timings.expireSecs)} s, renewed every ${String(timings.renewalSecs)} s\n`,
-    `  UDP and TCP port ${String(ring.port)}, messages authenticated with a shared key\n`,
+    `  UDP and TCP port ${String(ring.ring.port)}, messages authenticated with a shared key\n`,
     `  all files are in ${ring.folder}`,
   ].join('');
 }
@@ -21,7 +21,7 @@ export function introduction(ring: DemoRing): string {
 export function howToTalk(ring: DemoRing): string {
   const { 'site-1': first, 'site-2': second } = ring.members;
   const at = (program: string): string => programPath(program);
-  const conf = `-c ${ring.configuration}`;
+  const conf = `-c ${first.configuration}`;
   return `
 The ring keeps running. Commands to try in another terminal:
 

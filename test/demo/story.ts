@@ -2,9 +2,10 @@
 // expected and what was seen.
 import { mkdir, rm } from 'node:fs/promises';
 import { readClusterState } from '../../core/cli/geo/ring-queries/cluster-state.ts';
+import type { TicketDocument } from '../../core/ring/report/ring-documents.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { timesLogged } from './log-lines.ts';
-import { promiseEndsAt, runClient, type Members } from './members.ts';
+import { promiseEndsAt, type Members } from './members.ts';
 import { seconds, type Narrator } from './narrator.ts';
 import { describeAll, isAlive } from './own-processes.ts';
 import type { PageWatch } from './page-watch.ts';
@@ -120,9 +121,8 @@ async function startRing(scene: Scene): Promise<string> {
   const { ring, members, narrator } = scene;
   const startedAt = performance.now();
   const keys = Object.values(ring.members).map(({ key }) => key);
-  for (const key of keys) await members.start(key);
   narrator.waitFor(() => 'waiting until all three members answer');
-  await Promise.all(keys.map((key) => members.untilServing(key)));
+  await Promise.all(keys.map((key) => members.start(key)));
   narrator.waitFor(() => 'waiting until all three members vote');
   for (const member of Object.values(ring.members)) {
     await waitUntil(
@@ -136,7 +136,7 @@ async function startRing(scene: Scene): Promise<string> {
 }
 
 async function grantAtSite1(scene: Scene): Promise<string> {
-  scene.measured['grantMs'] = await grant(scene, 'site-1');
+  scene.measured['grantMs'] = await change(scene, 'grant', 'site-1');
   await untilHeldBy(scene, 'site-1', ['site-1', 'site-2', 'arbitrator']);
   return `granted after ${seconds(scene.measured['grantMs'])}; all three members say that site 1 holds the ticket`;
 }
@@ -150,9 +150,8 @@ async function showPageAtSite1(scene: Scene): Promise<string> {
 
 /** Prints what an operator reads first on this site. */
 async function showStatus({ ring, narrator }: Scene, site: SiteKey): Promise<void> {
-  const { title, address, stateDirectory } = ring.members[site];
-  const args = ['status', '--self', address, '--state-dir', stateDirectory];
-  const { stdout } = await runClient(ring, 'geo', args);
+  const { title, number } = ring.members[site];
+  const stdout = await ring.ring.say(number, 'status');
   const [verdict = ''] = stdout.split('\n\n');
   narrator.line(`  geo status at ${title}:`);
   for (const line of verdict.trimEnd().split('\n')) narrator.line(`    ${line}`);
@@ -202,9 +201,8 @@ async function rejoin(scene: Scene): Promise<string> {
   // A power failure empties /run, but not the state directory.
   await rm(runDirectory, { recursive: true, force: true });
   await mkdir(runDirectory);
-  await members.start('site-1');
   narrator.waitFor(() => 'waiting for site 1 to answer and to follow site 2');
-  await members.untilServing('site-1');
+  await members.start('site-1');
   await untilHeldBy(scene, 'site-2', ['site-1', 'site-2', 'arbitrator']);
   await untilStopped(scene, 'site-1');
   measured['rejoinMs'] = elapsed(startedAt);
@@ -218,7 +216,7 @@ async function moveHome(scene: Scene): Promise<string> {
   const old = ring.members['site-2'];
   const drainsBefore = timesLogged(old, 'ticket-drained');
   const startedAt = performance.now();
-  measured['revokeMs'] = await revoke(scene, 'site-2');
+  measured['revokeMs'] = await change(scene, 'revoke', 'site-2');
   await untilPage(scene, 'site-2', false);
   // The log shows it sooner than cib.xml, which is written up to a second later.
   await waitUntil(
@@ -226,7 +224,7 @@ async function moveHome(scene: Scene): Promise<string> {
     () => timesLogged(old, 'ticket-drained') > drainsBefore,
     { everyMs: 10 },
   );
-  measured['grantHomeMs'] = await grant(scene, 'site-1');
+  measured['grantHomeMs'] = await change(scene, 'grant', 'site-1');
   await untilPage(scene, 'site-1', true);
   const upAt = pages.upSince('site-1') ?? performance.now();
   measured['moveMs'] = Math.round(upAt - startedAt);
@@ -238,7 +236,7 @@ async function moveHome(scene: Scene): Promise<string> {
 async function stopRing(scene: Scene): Promise<string> {
   const { ring, members, narrator, measured } = scene;
   const startedAt = performance.now();
-  await revoke(scene, 'site-1');
+  await change(scene, 'revoke', 'site-1');
   // With --stay the ticket may be at either site by now; the revoke works for both.
   for (const site of ['site-1', 'site-2'] as const) {
     await untilPage(scene, site, false);
@@ -262,39 +260,28 @@ async function stopRing(scene: Scene): Promise<string> {
   return 'all daemons ended with exit code 0, and no process remains';
 }
 
-/** Milliseconds until `booth grant -w` succeeded. */
-async function grant({ ring, narrator }: Scene, site: SiteKey): Promise<number> {
-  const { address, title } = ring.members[site];
-  narrator.waitFor(() => `booth grant -w -s ${address} ${ticket}`);
-  const startedAt = performance.now();
-  await runClient(ring, 'booth', ['grant', '-w', '-s', address, ticket]).catch(
-    (thrown: unknown) => {
-      throw new Error(`${title} did not get the ticket: ${String(thrown)}`);
-    },
-  );
-  return elapsed(startedAt);
+/** Returns the milliseconds until `booth` succeeded. */
+async function change(
+  { ring, narrator }: Scene,
+  verb: 'grant' | 'revoke',
+  site: SiteKey,
+): Promise<number> {
+  const { address, number } = ring.members[site];
+  const line = `booth ${verb} -w -s ${address} ${ticket}`;
+  narrator.waitFor(() => line);
+  const { code, stderr, elapsedMs } = await ring.ring.booth(number, `${verb} -w ${ticket}`);
+  if (code !== 0) throw new Error(`${line}: ${stderr.trim()}`);
+  return Math.round(elapsedMs);
 }
 
-async function revoke({ ring, narrator }: Scene, site: SiteKey): Promise<number> {
-  const { address } = ring.members[site];
-  narrator.waitFor(() => `booth revoke -w -s ${address} ${ticket}`);
-  const startedAt = performance.now();
-  await runClient(ring, 'booth', ['revoke', '-w', '-s', address, ticket]);
-  return elapsed(startedAt);
-}
-
-async function untilHeldBy(scene: Scene, site: SiteKey, at: readonly MemberKey[]): Promise<void> {
-  const { ring, members } = scene;
-  for (const key of at) {
-    await waitUntil(
-      `${ring.members[key].title} to say that ${ring.members[site].title} holds the ticket`,
-      async () => {
-        const { leader } = await members.list(key);
-        if (leader === ring.members[site].address) return true;
-        throw new Error(`leader ${leader ?? 'none'}`);
-      },
-    );
-  }
+async function untilHeldBy(
+  { ring }: Scene,
+  site: SiteKey,
+  at: readonly MemberKey[],
+): Promise<void> {
+  const isHeld = ({ leader }: TicketDocument) => leader === ring.members[site].address;
+  for (const key of at)
+    await ring.ring.until(ring.members[key].number, `/tickets/${ticket}`, isHeld);
 }
 
 async function untilPage(

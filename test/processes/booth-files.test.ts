@@ -3,9 +3,7 @@
  * the middle. What was there is there, whole.
  */
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
@@ -61,32 +59,42 @@ describeWith(['linux', 'root', 'geobooth-build'], 'as somebody who may not write
   });
 });
 
-describeWith(['linux', 'geobooth-build'], 'a geo that is killed', () => {
+/** Loaded before the program. It counts the steps at which a file is opened or renamed, and kills it after step KILL_AT. */
+const killer = `const files = require('node:fs/promises');
+let steps = 0;
+for (const name of ['open', 'rename']) {
+  const real = files[name];
+  files[name] = (...words) => real(...words).finally(() => {
+    if (++steps === Number(process.env.KILL_AT)) process.kill(process.pid, 'SIGKILL');
+  });
+}`;
+
+describeWith(['linux', 'geobooth-build'], 'a geo that is killed at each step', () => {
   test('leaves the file before or the file after, and the next one goes on', async () => {
     writeFileSync(at('ring.conf'), RING);
-    const args = ['-c', at('ring.conf')];
-    const started = performance.now();
-    expect((await runCommand(geo, ['booth', 'ticket', 'add', 'first', ...args])).code).toBe(0);
-    const wholeMs = performance.now() - started;
-    let before = readFileSync(at('ring.conf'), 'utf8');
-    let made = 0;
-    for (let round = 0; round < 24; round += 1) {
-      const name = `t${round}`;
-      const child = spawn(geo, ['booth', 'ticket', 'add', name, ...args], { stdio: 'ignore' });
-      const ended = new Promise((resolve) => child.once('exit', resolve));
-      // Spread over the run, most of them near its end, where the file is written.
-      await sleep(wholeMs * (0.4 + (0.8 * round) / 24));
-      child.kill('SIGKILL');
-      await ended;
+    writeFileSync(at('killer.cjs'), killer);
+    const outcomes: string[] = [];
+    for (let step = 1; step <= 40 && !outcomes.includes('0 new'); step += 1) {
+      const before = readFileSync(at('ring.conf'), 'utf8');
+      const words = [
+        '-r',
+        at('killer.cjs'),
+        geo,
+        'booth',
+        'ticket',
+        'add',
+        `t${step}`,
+        '-c',
+        at('ring.conf'),
+      ];
+      const { code, signal } = await runCommand(process.execPath, words, {
+        env: { KILL_AT: String(step) },
+      });
       const now = readFileSync(at('ring.conf'), 'utf8');
-      const after = `${before}ticket = "${name}"\n`;
-      expect([before, after]).toContain(now);
-      made += now === after ? 1 : 0;
-      before = now;
+      expect([before, `${before}ticket = "t${step}"\n`]).toContain(now);
+      outcomes.push(`${signal ?? code} ${now === before ? 'old' : 'new'}`);
     }
-    expect(made).toBeLessThan(24);
-    expect((await runCommand(geo, ['booth', 'ticket', 'add', 'last', ...args])).code).toBe(0);
-    expect(readFileSync(at('ring.conf'), 'utf8')).toBe(`${before}ticket = "last"\n`);
+    expect([...new Set(outcomes)]).toEqual(['SIGKILL old', 'SIGKILL new', '0 new']);
     expect(statSync(at('ring.conf')).mode & 0o777).toBe(0o644);
-  }, 60_000);
+  });
 });

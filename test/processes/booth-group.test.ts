@@ -3,43 +3,37 @@
  * Debian's IPaddr2, our agent for the service, and a daemon that goes on whatever becomes of it.
  */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { ADDRESS, makeAgentsHost, type AgentsHost } from './real-agents-host.ts';
+import { ADDRESS, needsOfAgents, startAgentsHost, type AgentsHost } from './real-agents-host.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'ocf-agents', 'geobooth-build'] as const;
-
-describeWith(needs, 'geo booth create ip on an embedded site', () => {
+describeWith(needsOfAgents, 'geo booth create ip on an embedded site', () => {
   let site: AgentsHost;
   let lockLine = '';
-  const lock = () => readFileSync(join(site.host.folder, 'lock'), 'utf8');
-  const hasAddress = async (): Promise<boolean> =>
-    (await site.host.exec('ip', ['-o', 'addr', 'show', 'dev', 'eth0'])).stdout.includes(ADDRESS);
-  const booth = (...words: readonly string[]) => site.geo('booth', ...words);
+  const lock = () => readFileSync(site.member(1).lockPath, 'utf8');
+  const booth = (...words: readonly string[]) => site.geo(1, 'booth', ...words);
   const both = (what: string) =>
     ['booth-ring-ip', 'booth-ring-service'].map((id) => `${id} ${what}`);
 
   beforeAll(async () => {
-    site = await makeAgentsHost(() => ({ resources: '', constraints: '' }));
-    await site.startDaemon();
+    site = await startAgentsHost(() => '<resources/><constraints/>');
   });
-  afterAll(() => site.dispose());
+  afterAll(() => site.close());
 
   test('runs the address and the service, in that order', async () => {
     const made = await booth('create', 'ip', ADDRESS);
     expect(made).toMatchObject({ code: 0, stdout: '' });
     expect(made.stderr).toContain(`"${ADDRESS}" is not a site in `);
     await site.untilLogged(0, ...both('started'));
-    expect(await hasAddress()).toBe(true);
+    expect(await site.hasAddress()).toBe(true);
     const twice = await booth('create', 'ip', ADDRESS);
     expect(twice).toMatchObject({ code: 1, stdout: '' });
     expect(twice.stderr).toContain('already exists as cluster resource "booth-ring-service"');
   });
 
   test('keeps the configuration from being destroyed', async () => {
-    const config = join(site.host.folder, 'ring.conf');
+    const config = site.configOf(1);
     const before = readFileSync(config, 'utf8');
     const { code, stderr } = await booth('destroy');
     expect(code).toBe(1);
@@ -49,27 +43,25 @@ describeWith(needs, 'geo booth create ip on an embedded site', () => {
 
   test('is adopted by the next daemon', async () => {
     await site.killDaemon();
-    await site.startDaemon();
+    await site.start(1);
     await site.untilLogged(0, ...both('started'));
-    lockLine = await waitUntil('the daemon to be ready', () =>
-      lock().includes('booth_state=started') ? lock() : undefined,
-    );
-    expect(await hasAddress()).toBe(true);
+    lockLine = lock();
+    expect(await site.hasAddress()).toBe(true);
   });
 
   test('stops and starts without the daemon being ended or started', async () => {
     const from = site.log().length;
-    expect((await site.geo('resource', 'disable', 'booth-ring-group')).code).toBe(0);
+    expect((await site.geo(1, 'resource', 'disable', 'booth-ring-group')).code).toBe(0);
     await site.untilLogged(from, ...both('stopped'));
-    expect(await hasAddress()).toBe(false);
-    expect((await site.geo('resource', 'enable', 'booth-ring-group')).code).toBe(0);
+    expect(await site.hasAddress()).toBe(false);
+    expect((await site.geo(1, 'resource', 'enable', 'booth-ring-group')).code).toBe(0);
     await site.untilLogged(from, ...both('started'));
     expect(lock()).toBe(lockLine);
   });
 
   test('a service of another ring is not started, and says why', async () => {
     const create = ['resource', 'create', 'other', 'ocf:pacemaker:booth-site'];
-    const made = await site.geo(...create, 'config=/etc/booth/other.conf', '--force');
+    const made = await site.geo(1, ...create, 'config=/etc/booth/other.conf', '--force');
     expect(made.code).toBe(0);
     await waitUntil('the failure to be told', () =>
       site
@@ -81,13 +73,13 @@ describeWith(needs, 'geo booth create ip on an embedded site', () => {
             message.includes('but the daemon of this cluster serves'),
         ),
     );
-    expect((await site.geo('resource', 'delete', 'other')).code).toBe(0);
+    expect((await site.geo(1, 'resource', 'delete', 'other')).code).toBe(0);
   });
 
   test('goes as it came', async () => {
     expect(await booth('remove')).toMatchObject({ code: 0, stdout: '' });
-    await waitUntil('the address to be gone', async () => !(await hasAddress()));
-    expect((await site.geo('cluster', 'cib', 'scope=resources')).stdout).not.toContain(
+    await waitUntil('the address to be gone', async () => !(await site.hasAddress()));
+    expect((await site.geo(1, 'cluster', 'cib', 'scope=resources')).stdout).not.toContain(
       'booth-ring',
     );
     expect(lock()).toBe(lockLine);

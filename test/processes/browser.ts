@@ -1,8 +1,6 @@
 /** Debian's Chromium, and pages of members as an operator opens them. */
-import { join } from 'node:path';
 import { chromium, type Browser, type BrowserContext, type Page } from 'playwright-core';
-import { distDirectory } from '../support/requirements.ts';
-import { runCommand } from '../support/run-command.ts';
+import type { Ring } from './ring.ts';
 
 export const openBrowser = (): Promise<Browser> =>
   chromium.launch({
@@ -11,14 +9,8 @@ export const openBrowser = (): Promise<Browser> =>
   });
 
 /** The link that `geo ui` prints. */
-export async function linkOf(stateDir: string): Promise<string> {
-  const line = ['ui', '--right', 'operate', '--user', 'alice', '--state-dir', stateDir];
-  const { stdout, stderr } = await runCommand(join(distDirectory, 'geo'), line, {
-    timeoutMs: 60_000,
-  });
-  if (!stdout.startsWith('https://')) throw new Error(stderr);
-  return stdout.trim();
-}
+export const linkOf = async (ring: Pick<Ring, 'say'>, member: number): Promise<string> =>
+  (await ring.say(member, 'ui --right operate --user alice')).trim();
 
 /** Resolves when the page shows the ring. */
 export async function openPage(context: BrowserContext, link: string): Promise<Page> {

@@ -2,12 +2,12 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { describeWith, distDirectory } from '../support/requirements.ts';
-import { runCommand } from '../support/run-command.ts';
+import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory } from './forged-peer.ts';
-import { makeRing, TICKET } from './member-process.ts';
-import { ask, finalResult, grantOf } from './raw-client.ts';
+import { TICKET } from './member-process.ts';
+import { grantAt } from './raw-client.ts';
+import { makeRing } from './ring.ts';
 
 const others = Array.from({ length: 23 }, (_, index) => `other-${String(index)}`);
 const timing = ['expire = 10', 'timeout = 1', 'retries = 3'];
@@ -16,8 +16,8 @@ const timing = ['expire = 10', 'timeout = 1', 'retries = 3'];
 const crmTicket = `#!/bin/sh
 cd "$(dirname "$0")"
 case " $* " in
-  ' -q ') exit 105 ;;
-  *' -q '*) printf 'State XML:\\n\\n'; exec cat "$2" ;;
+  ' -q ') printf 'State XML:\\n\\n<tickets>\\n'; cat ./*.xml 2>/dev/null; exec echo '</tickets>' ;;
+  *' -q '*) printf 'State XML:\\n\\n'; exec cat "$2.xml" ;;
   *' -g '*) granted=true ;;
   *) granted=false; sleep 4 ;;
 esac
@@ -26,13 +26,13 @@ for word; do
   case $word in --attr-value=*) more="$more $last='\${word#*=}'" ;; esac
   last=$word
 done
-echo "<ticket_state id='$ticket' granted='$granted'$more/>" >"$ticket"
+echo "<ticket_state id='$ticket' granted='$granted'$more/>" >"$ticket.new" && mv "$ticket.new" "$ticket.xml"
 `;
 
 describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
   test('gets 20 tickets and no more, also after a restart of its daemon', async () => {
     const ticket = [...timing, ...others.flatMap((name) => [`ticket = "${name}"`, ...timing])];
-    const ring = await makeRing({ name: 'capacity', network: '127.0.213', key: null, ticket });
+    const ring = await makeRing({ key: null, ticket });
     onTestFinished(() => ring.close());
     const tools = join(ring.folder, 'cluster');
     mkdirSync(tools);
@@ -49,34 +49,27 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     await first.stop();
 
     // The next daemon measures again, so only now is the stored cost the one in the log.
-    const local = `self = ${first.address}\nstate-dir = ${first.stateDir}\ncluster = none\n`;
-    writeFileSync(ring.config.replace('.conf', '.local.conf'), local);
-    const geo = (line: string) =>
-      runCommand(join(distDirectory, 'geo'), [...line.split(' '), '-c', ring.config]);
+    const geo = (line: string) => ring.geo(1, line);
     const checked = await geo('check');
     expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining(says) });
     expect(checked.stdout).toContain(logged.message);
     expect(checked.stdout).toMatch(/; this site can hold about 20 tickets\)\n$/);
 
     const site = await ring.start(1, withTools);
-    await site.waitForEvent('started');
     // Nothing can have been measured by now.
     expect(site.log().find(({ event }) => event === 'cluster-capacity')?.message).toContain(says);
 
-    for (const name of others.slice(0, 20)) {
-      const granted = await ask(ring, 1, grantOf(ring, 1, false, name), 60_000);
-      expect(finalResult(granted), name).toBe('success');
-    }
+    for (const name of others.slice(0, 20)) await grantAt(ring, 1, name);
     const oneMore = await geo(`booth ticket grant ${TICKET} ${ring.addressOf(1)}`);
     expect(oneMore, site.output()).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('as many tickets as its cluster can revoke'),
     });
-    expect(finalResult(await ask(ring, 2, grantOf(ring, 2), 60_000))).toBe('success');
+    await grantAt(ring, 2);
     const moved = await geo(`booth ticket move ${TICKET} ${ring.addressOf(1)}`);
     expect(moved, site.output()).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(`${site.address} holds 20 tickets`),
     });
-  }, 120_000);
+  });
 });

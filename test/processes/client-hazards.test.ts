@@ -3,10 +3,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory } from './forged-peer.ts';
-import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
+import { loggedBy, untilRenewed, type MemberProcess } from './member-process.ts';
 import {
   answersIn,
-  ask,
   exchange,
   finalResult,
   grantOf,
@@ -14,9 +13,11 @@ import {
   listAt,
   openConnection,
   requestBytes,
+  resultOf,
   revokeOf,
   type RawConnection,
 } from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 describeWith(['linux', 'geobooth-build'], 'a site whose clients misbehave', () => {
   let ring: Ring;
@@ -24,18 +25,16 @@ describeWith(['linux', 'geobooth-build'], 'a site whose clients misbehave', () =
   const place = () => ({ address: ring.addressOf(1), port: ring.port });
   const pendingUntil = async (): Promise<string | null> =>
     /commit pending until ([^)]+)\)/.exec(await listAt(ring, 1))?.[1] ?? null;
-  const granted = () => site.log().filter(({ event }) => event === 'grant-requested').length;
+  const granted = () => loggedBy(site, 'grant-requested').length;
 
   beforeAll(async () => {
     // Site 2 is never there: a grant waits for the end of what it might hold.
-    const ticket = ['expire = 4', 'timeout = 400ms', 'retries = 3'];
-    ring = await makeRing({ name: 'clients', network: '127.0.54', key: 'a shared secret', ticket });
+    const ticket = ['expire = 8', 'timeout = 900ms', 'retries = 3'];
+    ring = await makeRing({ ticket });
     giveMemory(ring, [1, 3]);
     [site] = await Promise.all([ring.start(1), ring.start(3)]);
   });
-  afterAll(async () => {
-    await ring.close();
-  });
+  afterAll(() => ring.close());
 
   test('a waiting grant whose client hangs up goes on, once, with its delay', async () => {
     const client = await openConnection(place());
@@ -46,7 +45,7 @@ describeWith(['linux', 'geobooth-build'], 'a site whose clients misbehave', () =
     await client.ended;
     // The next connection has the descriptor that the first one had.
     const idle = await openConnection(place());
-    expect(finalResult(await ask(ring, 1, grantOf(ring, 1)))).toBe('overgrant');
+    expect(await resultOf(ring, 1, grantOf(ring, 1))).toBe('overgrant');
     expect(await pendingUntil()).toBe(until);
     expect(granted()).toBe(1);
     await waitUntil('the delay to be over', async () => (await pendingUntil()) === null);
@@ -96,13 +95,10 @@ describeWith(['linux', 'geobooth-build'], 'a site whose clients misbehave', () =
       if (one % 2 === 0) connection.socket.write(half);
       connections.push(connection);
     }
-    expect(finalResult(await ask(ring, 1, { command: 'list', from: ring.idOf(1) }))).toBe(
-      'success',
-    );
+    expect(await resultOf(ring, 1, { command: 'list', from: ring.idOf(1) })).toBe('success');
     // The answer did not have to wait until the idle connections timed out.
     expect(connections.at(-1)?.socket.readyState).toBe('open');
-    const lease = JSON.stringify(site.record()['lease']);
-    await waitUntil('a renewal', () => JSON.stringify(site.record()['lease']) !== lease);
+    await untilRenewed(site);
     // The oldest had to go: there are never more than 256 of them.
     await Promise.all(connections.slice(0, 300 - 256).map(({ ended }) => ended));
     expect(connections.every((connection) => connection.received().length === 0)).toBe(true);

@@ -1,26 +1,29 @@
 /** What a client may make the site's cluster do, and what the cluster may do to the site. */
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { ClientRequest } from '../../core/ring/wire/message.ts';
-import { encodeRequest } from '../../core/ring/wire/encode.ts';
 import { sign } from '../../core/ring/wire/authentication.ts';
-import { describeWith } from '../support/requirements.ts';
+import { encodeRequest } from '../../core/ring/wire/encode.ts';
+import type { ClientRequest } from '../../core/ring/wire/message.ts';
 import { signalProcess } from '../support/process-tree.ts';
+import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory } from './forged-peer.ts';
-import { makeRing, startMember, TICKET, type MemberProcess, type Ring } from './member-process.ts';
+import { TICKET, type MemberProcess } from './member-process.ts';
 import {
   answersIn,
   ask,
   exchange,
   finalResult,
+  grantAt,
   grantOf,
   leaderAt,
+  resultOf,
   revokeOf,
   sentNow,
   waitForLeader,
 } from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 /** Stands for `crm_ticket`: writes down its arguments, unless a site looks at all tickets, and fails, is slow or hangs when told so. */
 const shim = (folder: string): string => `#!/bin/sh
@@ -59,24 +62,18 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
   });
 
   beforeAll(async () => {
-    const ticket = ['expire = 4', 'timeout = 400ms', 'retries = 3'];
-    ring = await makeRing({ name: 'cluster', network: '127.0.60', key: 'a shared secret', ticket });
+    const ticket = ['expire = 10', 'timeout = 1', 'retries = 3'];
+    ring = await makeRing({ ticket });
     // What a shell would make of it.
-    writeFileSync(
-      ring.config,
-      `name = a$(touch\${IFS}pwned)\n${readFileSync(ring.config, 'utf8')}`,
-    );
+    ring.editConfig((text) => `name = a$(touch\${IFS}pwned)\n${text}`);
     mkdirSync(inside('.'));
-    writeFileSync(inside('crm_ticket'), shim(inside('.')));
-    chmodSync(inside('crm_ticket'), 0o755);
+    writeFileSync(inside('crm_ticket'), shim(inside('.')), { mode: 0o755 });
     // The other tool is missing here, whatever the machine has.
     writeFileSync(inside('cibadmin'), '#!/bin/sh\nexit 127\n', { mode: 0o755 });
     giveMemory(ring, [1, 2, 3]);
     [site] = await Promise.all([ring.start(1, withPacemaker()), ring.start(2), ring.start(3)]);
   });
-  afterAll(async () => {
-    await ring.close();
-  });
+  afterAll(() => ring.close());
 
   test.each([
     "'; touch pwned; '",
@@ -88,7 +85,7 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
     '\\',
     '| touch pwned',
   ])('the value %j reaches the cluster as it is', async (value) => {
-    expect(finalResult(await ask(ring, 1, attribute('repl', value)))).toBe('success');
+    expect(await resultOf(ring, 1, attribute('repl', value))).toBe('success');
     expect(calls().at(-1)).toEqual(['-t', TICKET, '-S', 'repl', `--attr-value=${value}`]);
     expect(existsSync(inside('pwned'))).toBe(false);
   });
@@ -96,7 +93,7 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
   test('names that would damage the CIB never reach the cluster', async () => {
     const before = calls().length;
     for (const name of ['1st', 'a b', 'a=b', "a'", '<a>', 'owner', 'granted', '-D', 'é']) {
-      expect(finalResult(await ask(ring, 1, attribute(name, 'x'))), name).toBe('invalid-argument');
+      expect(await resultOf(ring, 1, attribute(name, 'x')), name).toBe('invalid-argument');
     }
     for (const fill of [0, 0x61]) {
       const bytes = encodeRequest(attribute('x', 'y'), sentNow(), ring.key);
@@ -110,7 +107,7 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
 
   test('a grant the cluster refuses is no success, and the site does not keep the ticket', async () => {
     writeFileSync(inside('refuse'), '');
-    expect(finalResult(await ask(ring, 1, grantOf(ring, 1), 30_000))).toBe('failed');
+    expect(await resultOf(ring, 1, grantOf(ring, 1))).toBe('failed');
     await waitUntil(
       'site 1 to have given it up',
       async () => (await leaderAt(ring, 1)) !== ring.addressOf(1),
@@ -135,13 +132,13 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
 
   test('a slow cluster at a follower delays no acknowledgement', async () => {
     // Site 2 may be about to take by itself what site 1 has just given up.
-    const result = finalResult(await ask(ring, 2, grantOf(ring, 2), 20_000));
+    const result = await resultOf(ring, 2, grantOf(ring, 2));
     expect(['success', 'overgrant']).toContain(result);
     await waitForLeader(ring, ring.addressOf(2));
-    expect(finalResult(await ask(ring, 2, revokeOf(ring, 2), 15_000))).toBe('success');
+    expect(await resultOf(ring, 2, revokeOf(ring, 2))).toBe('success');
     writeFileSync(inside('slow'), '');
     const before = calls().length;
-    expect(finalResult(await ask(ring, 2, grantOf(ring, 2), 20_000))).toBe('success');
+    await grantAt(ring, 2);
     await waitUntil('the slow cluster to be told', () => calls().length > before);
     const [peers] = await ask(ring, 2, { command: 'peers', from: ring.idOf(2) });
     const block =
@@ -156,13 +153,7 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
     await site.stop();
     writeFileSync(inside('hang'), '');
     rmSync(inside('hanging'), { force: true });
-    const { env, arguments: more } = withPacemaker();
-    const hanging = await startMember(
-      ring.addressOf(1),
-      ring.folder,
-      [...ring.argumentsOf(1), ...more],
-      { env },
-    );
+    const hanging = await ring.launch(1, withPacemaker());
     await waitUntil('the start to hang', () => existsSync(inside('hanging')));
     const end = await hanging.stop(15_000);
     for (const pid of readFileSync(inside('hanging'), 'utf8').split('\n').filter(Boolean))

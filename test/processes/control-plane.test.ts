@@ -6,55 +6,50 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { connect as connectTls } from 'node:tls';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWith, distDirectory } from '../support/requirements.ts';
-import { runCommand, type CommandOutcome } from '../support/run-command.ts';
+import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { API_PORT, askHttp, localPlace, type Place, type Question } from './http-client.ts';
-import { makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
-
-const NETWORK = '127.0.190';
+import { API_PORT, askHttp, type Place, type Question } from './http-client.ts';
+import { TICKET, type MemberProcess } from './member-process.ts';
+import { startRing, type Ring } from './ring.ts';
 
 describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
   let ring: Ring;
-  let knownHosts: string;
   /** Everything secret that the tests have seen. */
   const secrets: string[] = [];
 
   const member = (index: number): MemberProcess => ring.member(index);
   const https = (index: number): Place => ({ host: ring.addressOf(index), port: API_PORT });
   const ask = (index: number, question: Question) => askHttp(https(index), question);
-  const local = (index: number, question: Question) =>
-    askHttp(localPlace(member(index).stateDir), question);
-  const geo = (words: readonly string[], input = ''): Promise<CommandOutcome> =>
-    runCommand(join(distDirectory, 'geo'), words, { timeoutMs: 60_000, input });
-  const makeToken = async (index: number, words: readonly string[]): Promise<string> => {
-    const stateDir = ['--state-dir', member(index).stateDir];
-    const made = await geo(['token', 'create', ...words, ...stateDir]);
-    expect(made, made.stderr).toMatchObject({ code: 0 });
-    const text = made.stdout.trim();
-    secrets.push(text.split('.').at(-1) ?? '');
-    return text;
+  const local = (index: number, question: Question) => ring.http(index, question);
+  /** As on a host that is no member, and has only its known hosts. */
+  const geo = (line: string, input = '') =>
+    ring.run(1, ['geo', line, ring.knownHostsOf(1)], { input });
+  const keep = (token: string): string => {
+    secrets.push(token.split('.').at(-1) ?? '');
+    return token;
   };
+  const makeToken = async (index: number, options: string): Promise<string> =>
+    keep((await ring.say(index, 'token create', options)).trim());
   /** `ID.SECRET` with these rights. */
   const credential = async (index: number, ...rights: readonly string[]): Promise<string> => {
-    const text = await makeToken(index, ['--right', rights.join(',')]);
-    return text.split('.').slice(-2).join('.');
+    const made = await local(index, {
+      method: 'POST',
+      path: '/tokens',
+      body: { user: 'ops', rights },
+    });
+    return keep((made.body as { token: string }).token)
+      .split('.')
+      .slice(-2)
+      .join('.');
   };
 
   beforeAll(async () => {
-    ring = await makeRing({
-      name: 'control-plane',
-      network: NETWORK,
-      key: 'a shared secret of the ring',
-      ticket: ['expire = 10', 'timeout = 1', 'retries = 3'],
-    });
-    await ring.startAll();
-    knownHosts = join(ring.folder, 'known-hosts.json');
-  }, 60_000);
+    ring = await startRing();
+  });
   afterAll(() => ring.close());
 
   test('certificate, tokens and socket are for the owner only', async () => {
-    await makeToken(1, ['--right', 'read']);
+    await makeToken(1, '--right read');
     const { stateDir } = member(1);
     const modeOf = (name: string): string =>
       (statSync(join(stateDir, name)).mode & 0o777).toString(8);
@@ -163,10 +158,7 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
       body: { site: ring.addressOf(2) },
     });
     expect(done).toMatchObject({ status: 200, body: { outcome: 'succeeded' } });
-    await waitUntil('the ticket to be nobody’s', async () => {
-      const { body: seen } = await local(1, { path: `/tickets/${TICKET}` });
-      return JSON.stringify(seen).includes('"state":"nobody"');
-    });
+    await ring.until<{ state: string }>(1, `/tickets/${TICKET}`, ({ state }) => state === 'nobody');
   });
 
   test('a change that takes long is told as under way, and can be looked at', async () => {
@@ -186,7 +178,7 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     );
     const revoke = { method: 'POST', path: `/tickets/${TICKET}/revoke`, token, body: {} } as const;
     expect((await ask(1, revoke)).status).toBe(200);
-  }, 60_000);
+  });
 
   test('a link to the page logs in once; its session is a token, for changes from the page alone', async () => {
     const body = { user: 'alice', rights: ['read', 'operate'] };
@@ -247,69 +239,56 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
   });
 
   test('host auth pins the certificate; config, status, pull and sync go over it', async () => {
-    const known = ['--known-hosts', knownHosts];
     const files: string[] = [];
-    for (const index of [1, 2, 3]) {
-      const words = ['--right', 'read', '--right', 'administer', '--user', 'ops'];
-      files.push(await makeToken(index, words));
-    }
+    for (const index of [1, 2, 3])
+      files.push(await makeToken(index, '--right read --right administer --user ops'));
     const tokens = join(ring.folder, 'tokens');
     writeFileSync(tokens, `# of all three\n${files.join('\n')}\n`, { mode: 0o600 });
-    const auth = (words: readonly string[]) => geo([...words, '--token', tokens, ...known]);
-    const wrongUser = await auth(['host', 'auth', ring.addressOf(1), '-u', 'somebody']);
+    const auth = (line: string) => geo(`${line} --token ${tokens}`);
+    const wrongUser = await auth(`host auth ${ring.addressOf(1)} -u somebody`);
     expect(wrongUser).toMatchObject({ code: 1 });
     expect(wrongUser.stderr).toContain('the token is for ops, not for somebody');
-    const partly = await auth(['host', 'auth', '127.0.190.9', ring.addressOf(1), '-u', 'ops']);
+    const absent = `${ring.addressOf(1)}9`;
+    const partly = await auth(`host auth ${absent} ${ring.addressOf(1)} -u ops`);
     expect(partly).toMatchObject({ code: 4 });
     expect(partly.stderr).toContain(`${ring.addressOf(1)}: Authorized`);
-    expect(partly.stderr).toContain('127.0.190.9:19929 cannot be reached');
-    const both = await auth([
-      'cluster',
-      'auth',
-      'site-b',
-      `addr=${ring.addressOf(2)}`,
-      ring.addressOf(3),
-    ]);
+    expect(partly.stderr).toContain(`${absent}:19929 cannot be reached`);
+    const both = await auth(`cluster auth site-b addr=${ring.addressOf(2)} ${ring.addressOf(3)}`);
     expect(both, both.stderr).toMatchObject({ code: 0 });
-    expect((statSync(knownHosts).mode & 0o777).toString(8)).toBe('600');
+    expect((statSync(ring.pathOf(1, 'known-hosts')).mode & 0o777).toString(8)).toBe('600');
 
-    const text = readFileSync(ring.config, 'utf8');
-    const config = await geo(['booth', 'config', 'site-b', ...known]);
+    const { text } = ring;
+    const config = await geo('booth config site-b');
     expect(config).toMatchObject({ code: 0, stdout: text });
     expect(config.stdout).not.toContain('a shared secret');
-    const status = await geo(['status', '--node', ring.addressOf(3), ...known]);
+    const status = await geo(`status --node ${ring.addressOf(3)}`);
     expect(status, status.stderr).toMatchObject({ code: 0 });
     expect(status.stdout).toContain(TICKET);
 
     const pulled = join(ring.folder, 'pulled', 'booth.conf');
-    const pull = () => geo(['booth', 'pull', 'site-b', '-c', pulled, ...known]);
+    const pull = () => geo(`booth pull site-b -c ${pulled}`);
     expect(await pull()).toMatchObject({ code: 0, stdout: '' });
     expect(readFileSync(pulled, 'utf8')).toBe(text);
     writeFileSync(pulled, 'site = 127.0.0.1\n');
     expect((await pull()).stderr).toContain(`${pulled}: copied from site-b\n`);
     expect(readFileSync(`${pulled}.old-1`, 'utf8')).toBe('site = 127.0.0.1\n');
-  }, 120_000);
+  });
 
   test('sync: who is down, or not trusted, is named; all others have it, and the exit code says partly', async () => {
-    // All members of this ring read one file; a copy stands for the file of the host that syncs.
-    const text = readFileSync(ring.config, 'utf8');
-    const changed = join(ring.folder, 'changed.conf');
-    writeFileSync(
-      changed,
-      `${text}ticket = "another"\n  expire = 60\n  timeout = 1\n  retries = 3\n`,
-    );
-    const known = ['--known-hosts', knownHosts];
-    const self = ['--self', ring.addressOf(1)];
+    const { text } = ring;
+    const changed = `${text}ticket = "another"\n  expire = 60\n  timeout = 1\n  retries = 3\n`;
+    ring.editConfig(() => changed, [1]);
+    const restore = () => ring.editConfig(() => text, [2, 3]);
     const sync = (...words: readonly string[]) =>
-      geo(['booth', 'sync', '-c', changed, ...self, ...known, ...words]);
+      ring.geo(1, 'booth sync', ring.knownHostsOf(1), ...words);
     const synced = await sync();
     expect(synced, synced.stderr).toMatchObject({ code: 0 });
-    expect(readFileSync(ring.config, 'utf8')).toBe(readFileSync(changed, 'utf8'));
-    expect(readFileSync(`${ring.config}.old-1`, 'utf8')).toBe(text);
+    expect(readFileSync(ring.configOf(2), 'utf8')).toBe(changed);
+    expect(readFileSync(`${ring.configOf(2)}.old-1`, 'utf8')).toBe(text);
     const print = await local(2, { path: '/config/fingerprint' });
     expect(print.body).toMatchObject({ isActive: false });
 
-    writeFileSync(ring.config, text);
+    restore();
     await member(3).stop();
     const partly = await sync();
     expect(partly).toMatchObject({ code: 4 });
@@ -317,12 +296,12 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     expect(partly.stderr).toMatch(
       new RegExp(`Error: ${ring.addressOf(3)} cannot be reached.*use --skip-offline to override`),
     );
-    expect(readFileSync(ring.config, 'utf8')).toBe(readFileSync(changed, 'utf8'));
-    writeFileSync(ring.config, text);
+    expect(readFileSync(ring.configOf(2), 'utf8')).toBe(changed);
+    restore();
     const borne = await sync('--skip-offline');
     expect(borne).toMatchObject({ code: 0 });
     expect(borne.stderr).toContain(`Warning: ${ring.addressOf(3)} cannot be reached`);
-    writeFileSync(ring.config, text);
+    restore();
     await member(2).stop();
     const alone = await sync();
     expect(alone).toMatchObject({ code: 1 });
@@ -330,23 +309,23 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     expect(alone.stderr).not.toContain('--skip-offline');
     await Promise.all([ring.start(2), ring.start(3)]);
 
-    await geo(['host', 'deauth', ring.addressOf(3), ...known]);
+    await geo(`host deauth ${ring.addressOf(3)}`);
     const some = await sync();
     expect(some).toMatchObject({ code: 4 });
     expect(some.stderr).toContain('use --skip-offline to override');
-    writeFileSync(ring.config, text);
-  }, 120_000);
+    ring.editConfig(() => text);
+  });
 
   test('an invalid configuration is refused as a whole, with every problem', async () => {
     const token = await credential(2, 'administer', 'read');
-    const before = readFileSync(ring.config, 'utf8');
+    const before = readFileSync(ring.configOf(2), 'utf8');
     const push = (text: string, headers: Readonly<Record<string, string>> = {}) =>
       ask(2, { method: 'PUT', path: '/config', token, headers, body: { text } });
     const refused = await push('site = x\nzzz = 1\n');
     expect(refused.status).toBe(422);
     const { findings } = refused.body as { findings: readonly unknown[] };
     expect(findings.length).toBeGreaterThan(1);
-    expect(readFileSync(ring.config, 'utf8')).toBe(before);
+    expect(readFileSync(ring.configOf(2), 'utf8')).toBe(before);
     expect((await push(before, { 'if-match': '"sha256:0"' })).status).toBe(412);
     const { body, headers } = await ask(2, { path: '/config', token });
     expect(body).toMatchObject({ name: 'ring', text: before });
@@ -358,13 +337,12 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
       ({ code }: NodeJS.ErrnoException) => code,
     );
     expect([413, 'EPIPE', 'ECONNRESET']).toContain(await tooLarge);
-    expect(readFileSync(ring.config, 'utf8')).toBe(before);
+    expect(readFileSync(ring.configOf(2), 'utf8')).toBe(before);
     expect((await push('#'.repeat(300 << 10))).status).toBe(422);
   });
 
   test('a certificate that has changed is refused, with what to do; a new token mends it', async () => {
-    const known = ['--known-hosts', knownHosts];
-    const config = () => geo(['booth', 'config', 'site-b', ...known]);
+    const config = () => geo('booth config site-b');
     expect(await config()).toMatchObject({ code: 0 });
     await member(2).stop();
     rmSync(join(member(2).stateDir, 'api-identity.pem'));
@@ -373,28 +351,27 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     expect(refused).toMatchObject({ code: 1, stdout: '' });
     expect(refused.stderr).toContain('a different certificate than the trusted one');
     expect(refused.stderr).toContain('geo host auth site-b');
-    const token = await makeToken(2, ['--right', 'read']);
+    const token = await makeToken(2, '--right read');
     // Piped in, as a person would type it.
-    const words = ['host', 'auth', 'site-b', `addr=${ring.addressOf(2)}`, ...known];
+    const words = `host auth site-b addr=${ring.addressOf(2)}`;
     expect(await geo(words, `${token}\n`)).toMatchObject({ code: 0 });
     expect(await config()).toMatchObject({ code: 0 });
     // A token of another host is not sent to this one.
-    const other = await geo(['host', 'auth', ring.addressOf(3), ...known], `${token}\n`);
+    const other = await geo(`host auth ${ring.addressOf(3)}`, `${token}\n`);
     expect(other).toMatchObject({ code: 1 });
     expect(other.stderr).toContain('nothing was sent');
-  }, 60_000);
+  });
 
   test('a token that is deleted, or over, is worthless', async () => {
-    const stateDir = ['--state-dir', member(1).stateDir];
     const token = await credential(1, 'read');
     const [id = ''] = token.split('.');
     expect((await ask(1, { path: '/caller', token })).status).toBe(200);
-    const list = await geo(['token', 'list', ...stateDir]);
+    const list = await ring.geo(1, 'token list');
     expect(list.stdout).toContain(id);
-    expect(await geo(['token', 'delete', id, ...stateDir])).toMatchObject({ code: 0 });
+    expect(await ring.geo(1, 'token delete', id)).toMatchObject({ code: 0 });
     expect((await ask(1, { path: '/caller', token })).status).toBe(401);
-    expect(await geo(['token', 'delete', id, ...stateDir])).toMatchObject({ code: 1 });
-    const text = await makeToken(1, ['--right', 'read', '--lifetime', '1s']);
+    expect(await ring.geo(1, 'token delete', id)).toMatchObject({ code: 1 });
+    const text = await makeToken(1, '--right read --lifetime 1s');
     const short = text.split('.').slice(-2).join('.');
     await waitUntil('the token to be over', async () => {
       return (await ask(1, { path: '/caller', token: short })).status === 401;

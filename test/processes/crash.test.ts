@@ -11,14 +11,22 @@ import { bootClock } from '../../core/host/boot-clock.ts';
 import { describeWith } from '../support/requirements.ts';
 import type { LogLine } from '../support/ring-daemon.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, type MemberProcess, recordsOf, type Ring, TICKET } from './member-process.ts';
-import { ask, finalResult, grantOf, leaderAt, revokeOf, waitForLeader } from './raw-client.ts';
+import { leaseUntil, PATIENT, recordsOf, TICKET, type MemberProcess } from './member-process.ts';
+import {
+  ask,
+  grantAt,
+  grantOf,
+  leaderAt,
+  resultOf,
+  revokeOf,
+  waitForLeader,
+} from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
-const SEED = 4711;
+const SEED = Number(process.env['GEOBOOTH_SEED'] || 4711);
 const ROUNDS = 30;
 /** Long enough for a vote and its lease, short enough to hit the middle of them. */
 const KILL_AFTER_MS = 120;
-const key = 'a shared secret';
 
 /** When a site held the ticket, by the wall clock that all members here share. */
 interface Tenure {
@@ -63,9 +71,8 @@ function untilGivenUp(tenure: Tenure, runs: readonly MemberProcess[]): Tenure {
 }
 
 const leaseEndOf = (member: MemberProcess): number => {
-  const lease = member.record()['lease'];
-  const isLease = typeof lease === 'object' && lease !== null && 'until' in lease;
-  return isLease ? epochOf(Number(lease.until)) : Date.now();
+  const until = leaseUntil(member);
+  return until === null ? Date.now() : epochOf(until);
 };
 
 interface Promised {
@@ -121,13 +128,11 @@ function expectKept(self: number, stored: readonly Promised[], again: MemberProc
 
 describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
   let ring: Ring;
-  afterEach(async () => {
-    await ring.close();
-  });
+  afterEach(() => ring.close());
 
   test(`die by kill -9 in the middle of grants, ${String(ROUNDS)} times, seed ${String(SEED)}`, async () => {
     const ticket = ['expire = 1500ms', 'timeout = 150ms', 'retries = 3'];
-    ring = await makeRing({ name: 'crash', network: '127.0.48', key, ticket });
+    ring = await makeRing({ ticket });
     const members = [...(await ring.startAll())];
     const runs = [...members];
     const random = seededRandom(SEED);
@@ -136,7 +141,6 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
       const site = 1 + Math.floor(random.next() * 2);
       const victim = Math.floor(random.next() * 3);
       const member = members[victim];
-      if (member === undefined) throw new Error('a member');
       // Its outcome is what the rest of the ring makes of it; it may well be none.
       const answered = ask(ring, site, grantOf(ring, site), 3000).catch(() => []);
       // This is no wait for something to happen: the instant is what the round is about.
@@ -159,7 +163,7 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
         const shown = await Promise.all([1, 2, 3].map((member) => leaderAt(ring, member)));
         return new Set(shown).size === 1 && shown[0]?.startsWith('127.') === true && shown[0];
       },
-      { timeoutMs: 15_000 },
+      PATIENT,
     );
     expect([ring.addressOf(1), ring.addressOf(2)]).toContain(holder);
     for (const member of members) {
@@ -176,14 +180,13 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
       const logs = overlap === undefined ? '' : logsAround(runs, overlap.fromMs);
       expect(overlap, `${JSON.stringify(tenure)}\n${logs}`).toBeUndefined();
     }
-  }, 90_000);
+  });
 
   test('a holder stopped past its lease gives up before it looks at anything else', async () => {
-    const ticket = ['expire = 2', 'timeout = 200ms', 'retries = 3'];
-    ring = await makeRing({ name: 'stopped', network: '127.0.49', key, ticket });
+    const ticket = ['expire = 5', 'timeout = 500ms', 'retries = 3'];
+    ring = await makeRing({ ticket });
     const [holder] = await ring.startAll();
-    if (holder === undefined) throw new Error('a holder');
-    expect(finalResult(await ask(ring, 1, grantOf(ring, 1), 10_000))).toBe('success');
+    await grantAt(ring, 1);
     holder.signal('SIGSTOP');
     await waitForLeader(ring, ring.addressOf(2), [2, 3]);
     const seen = holder.log().length;
@@ -198,14 +201,13 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
     expect(first?.message).toMatch(/expired \d+ ms ago while this process was paused/);
     expect(second).toMatchObject({ event: 'state', isHeldHere: false });
     expect(after.some((line) => line['isHeldHere'] === true)).toBe(false);
-  }, 60_000);
+  });
 
   test('SIGUSR1 tells every ticket as it stands; SIGTERM ends in order, with exit code 0', async () => {
     const ticket = ['expire = 10', 'timeout = 1', 'retries = 3', 'ticket = "u"'];
-    ring = await makeRing({ name: 'signals', network: '127.0.50', key, ticket });
+    ring = await makeRing({ ticket });
     const [site] = await ring.startAll();
-    if (site === undefined) throw new Error('a site');
-    expect(finalResult(await ask(ring, 1, grantOf(ring, 1), 10_000))).toBe('success');
+    await grantAt(ring, 1);
     site.signal('SIGUSR1');
     const snapshots = await waitUntil('a snapshot of both tickets', () => {
       const lines = site.log().filter(({ event }) => event === 'snapshot');
@@ -221,7 +223,7 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
     expect(site.log().some(({ event }) => event === 'stopping')).toBe(true);
     expect(existsSync(site.lockPath)).toBe(false);
     await waiting;
-    expect(finalResult(await ask(ring, 2, revokeOf(ring, 2), 5000))).not.toBe('success');
+    expect(await resultOf(ring, 2, revokeOf(ring, 2), 5000)).not.toBe('success');
     expect(readFileSync(`${site.stateDir}/journal`).length).toBeGreaterThan(0);
-  }, 60_000);
+  });
 });

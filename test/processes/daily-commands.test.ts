@@ -1,66 +1,40 @@
 /** The short commands of daily work on a ring of named members, and what they say when something is wrong. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWith, distDirectory } from '../support/requirements.ts';
-import { runCommand } from '../support/run-command.ts';
+import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { hasMemory, makeRing, type Ring } from './member-process.ts';
+import { PATIENT } from './member-process.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 const names = ['paris', 'lyon', 'nice'];
 
 describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
   let ring: Ring;
-  const pathOf = (member: number, file: string): string => join(ring.folder, String(member), file);
   async function geo(member: number, line: string) {
-    const words = [...line.split(' '), '-c', pathOf(member, 'ring.conf')];
-    const { code, stdout, stderr } = await runCommand(join(distDirectory, 'geo'), words, {
-      timeoutMs: 60_000,
-      env: { SUDO_USER: 'anna' },
-    });
+    const { code, stdout, stderr } = await ring.geo(member, line);
     return { code, stdout, text: `${stdout}${stderr}`.replaceAll(/\s+/g, ' ') };
   }
-  const until = (member: number, line: string, expected: RegExp) =>
-    waitUntil(
-      `${line} to say ${String(expected)}`,
-      async () => {
-        const said = await geo(member, line);
-        if (expected.test(said.text)) return said;
-        throw new Error(said.text);
-      },
-      { timeoutMs: 40_000, everyMs: 500 },
-    );
-  const start = (member: number) =>
-    ring.start(member, {
-      arguments: ['-c', pathOf(member, 'ring.conf'), '--cluster', member < 3 ? 'embedded' : 'none'],
-    });
+  const until = async (member: number, line: string, expected: RegExp) => ({
+    text: (await ring.untilSaid(member, line, expected)).replaceAll(/\s+/g, ' '),
+  });
 
   beforeAll(async () => {
-    const ticket = ['expire = 20', 'renewal-freq = 2', 'timeout = 400ms', 'retries = 3'];
-    ring = await makeRing({ name: 'daily', network: '127.0.243', key: 'a shared secret', ticket });
-    for (const [index, name] of names.entries()) {
-      const member = index + 1;
-      mkdirSync(pathOf(member, ''));
-      writeFileSync(pathOf(member, 'ring.conf'), readFileSync(ring.config));
-      const lines = [
-        ...[`member-name = ${name}`, `self = ${ring.addressOf(member)}`],
-        ...[
-          `state-dir = ${ring.stateDirOf(member)}`,
-          `cluster = ${member < 3 ? 'embedded' : 'none'}`,
-        ],
-        // Nothing listens there.
-        ...(member === 3 ? [`webhook = http://127.0.243.9:1/secret-path`] : []),
-      ];
-      writeFileSync(pathOf(member, 'ring.local.conf'), `${lines.join('\n')}\n`);
+    const ticket = ['expire = 20', 'renewal-freq = 4', 'timeout = 900ms', 'retries = 3'];
+    ring = await makeRing({ network: '127.0.243', ticket, embedded: [1, 2] });
+    for (const member of ring.members) {
+      ring.addLocal(member, `member-name = ${names[member - 1]}`);
+      ring.setupOf(member).env['SUDO_USER'] = 'anna';
     }
-    await Promise.all([1, 2, 3].map(async (member) => hasMemory(await start(member))));
+    // Nothing listens there.
+    ring.addLocal(3, 'webhook = http://127.0.243.9:1/secret-path');
+    await ring.startAll();
     for (const site of [1, 2])
       for (const line of [
-        `resource create web ocf:geobooth:dummy state=${pathOf(site, 'web')} op stop timeout=5s monitor interval=1s --disabled`,
+        `resource create web ocf:geobooth:dummy state=${ring.pathOf(site, 'web')} op stop timeout=5s monitor interval=1s --disabled`,
         'constraint ticket add t web loss-policy=stop',
         'resource enable web',
       ])
-        expect(await geo(site, line)).toMatchObject({ code: 0 });
+        await ring.say(site, line);
   });
   afterAll(() => ring.close());
 
@@ -130,7 +104,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
       text: expect.stringContaining('t is at paris'),
     });
     await ring.member(2).kill();
-    await start(2);
+    await ring.start(2);
     await until(1, 'status', /UNPROTECTED.* 3 of 3 members can vote.* on lyon: geo unstandby/);
     expect(await geo(1, 'status --check')).toMatchObject({ code: 1 });
     expect(await geo(1, 'move t lyon')).toMatchObject({
@@ -157,8 +131,13 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
 
   test('a resource that keeps failing is named first, and is in the history of every member', async () => {
     for (const count of [1, 2]) {
-      rmSync(pathOf(1, 'web'));
-      await until(1, 'metrics', new RegExp(`resource_failures\\S* ${String(count)} `));
+      rmSync(ring.pathOf(1, 'web'));
+      const failures = new RegExp(`resource_failures\\S* ${count}\\n`);
+      await waitUntil(
+        'the failure',
+        async () => failures.test((await ring.http(1, { path: '/metrics' })).text),
+        PATIENT,
+      );
       await until(1, 'status', /^t up at paris/);
     }
     await until(2, 'status', /^t up at paris[^;]*, but web has failed 2 times/);
@@ -199,9 +178,8 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
   });
 
   test('members with different ports say so, and send the operator to the same one', async () => {
-    const other = readFileSync(ring.config, 'utf8').replace(/port = \d+/, 'port = 9931');
-    writeFileSync(pathOf(3, 'ring.conf'), other);
-    await start(3);
+    ring.editConfig((text) => text.replace(/port = \d+/, 'port = 9931'), [3]);
+    await ring.start(3);
     const advice = `set port = ${String(ring.port)} in booth.conf of nice, and restart its daemon on nice: geo booth restart`;
     for (const member of [1, 3])
       expect((await until(member, 'status', new RegExp(advice))).text).not.toContain(

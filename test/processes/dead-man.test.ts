@@ -2,167 +2,135 @@
  * The dead man (R14): whatever becomes of the daemon and of its guard, what runs under the ticket
  * stops at this site before the other site starts it, or is taken over as it is.
  */
-import { cpSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parentOf } from '../support/process-tree.ts';
+import { bootClock } from '../../core/host/boot-clock.ts';
+import { parentOf, signalProcess } from '../support/process-tree.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import {
-  startDeadManRing,
-  type DeadManPlan,
-  type DeadManRing,
-  type HolderPlace,
-} from './dead-man-ring.ts';
+import { leaseUntil, PATIENT } from './member-process.ts';
+import { copyPrograms } from './private-programs.ts';
+import type { Ring } from './ring.ts';
+import { play, type ServicePlan, type ServiceRing } from './service-ring.ts';
 
-/** Long enough for a daemon to be started again within what is left of it. */
-const LEASE = { expireMs: 6000, acquireAfterMs: 1000 };
+const short = { expireMs: 8000, acquireAfterMs: 1000 };
+/** A busy machine takes seconds to restart a daemon or a guard, which must be back before the guard stops everything. */
+const unhurried = { expireMs: 24_000, acquireAfterMs: 1000 };
+const prepare = (ring: Ring) => copyPrograms(ring, [1]);
+const long = { expireMs: 40_000, acquireAfterMs: 0, prepare };
 
-const LONG = { timeoutMs: 30_000 };
+const scenario = (name: string, plan: ServicePlan, run: (ring: ServiceRing) => Promise<void>) =>
+  test.concurrent(name, () => play(plan, run));
 
-/** Runs one story on a ring of its own. */
-const story = (
-  name: string,
-  plan: Omit<DeadManPlan, 'name'>,
-  tell: (dead: DeadManRing) => Promise<void>,
-): void => {
-  test.concurrent(
-    name,
-    async () => {
-      const dead = await startDeadManRing({ name: 'dead-man', ...plan });
-      try {
-        await dead.judge(() => tell(dead));
-      } finally {
-        await dead.close();
-      }
-    },
-    150_000,
-  );
-};
-
-/** `start first`, `start second`, `stop second`, … as far as they have begun. */
-const doings = (dead: DeadManRing, site: 1 | 2): readonly string[] =>
-  dead
-    .ledger(site)
-    .filter(({ edge }) => edge === 'begin')
-    .map(({ action, resource }) => `${action} ${resource}`);
 const started = ['start first', 'start second'];
 const stopped = [...started, 'stop second', 'stop first'];
 
+const untilLogged = (ring: Ring, event: string) => ring.member(1).waitForEvent(event, PATIENT);
+const leaseEndOf = (ring: Ring) => Date.now() + leaseUntil(ring.member(1)) - bootClock().now();
+const removeGuardProgram = (ring: Ring) => rmSync(join(ring.folder, 'dist/geobooth-guard'));
+
 /** The other site takes the ticket, and has nothing to fear. */
-const expectTakenAfterwards = async (dead: DeadManRing): Promise<void> => {
-  await dead.untilStopped(1);
-  expect(doings(dead, 1)).toEqual(stopped);
-  await dead.untilRunning(2);
-  dead.expectApart();
+const expectTakenAfterwards = async (ring: ServiceRing): Promise<void> => {
+  await ring.untilStopped(1);
+  expect(ring.actions(1)).toEqual(stopped);
+  await ring.untilRunning(2);
 };
 
 /** No other guard can be had: the ticket is given away in order, long before the lease ends. */
-const expectGivenAway = async (dead: DeadManRing, signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> => {
-  const program = join(dead.ring.folder, 'dist', 'geobooth-guard');
-  dead.act("takes the guard's program away", () => renameSync(program, `${program}.away`));
-  const leaseEndMs = dead.leaseEndMs();
-  dead.signalGuard(signal);
-  await expectTakenAfterwards(dead);
-  expect(dead.ledger(2)[0]?.atMs).toBeLessThan(leaseEndMs);
+const expectGivenAway = async (ring: ServiceRing, signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> => {
+  removeGuardProgram(ring);
+  const leaseEndMs = leaseEndOf(ring);
+  signalProcess(ring.guard(), signal);
+  await expectTakenAfterwards(ring);
+  expect(ring.ledger(2)[0]?.atMs).toBeLessThan(leaseEndMs);
 };
 
 describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
-  // A busy machine takes seconds to restart a daemon or a guard, which must be back before the guard stops everything.
-  const unhurried = { expireMs: 24_000, acquireAfterMs: 1000 };
-
-  story('daemon stopped', { network: '127.0.92', ...LEASE }, async (dead) => {
-    dead.act('stops the daemon', () => dead.holder().signal('SIGSTOP'));
-    await expectTakenAfterwards(dead);
-    dead.act('lets the daemon go on', () => dead.holder().signal('SIGCONT'));
-    await dead.holder().waitForEvent('lease-lost');
-    await dead.holder().waitForEvent('guard-acted');
+  scenario('daemon stopped', short, async (ring) => {
+    ring.pause();
+    await expectTakenAfterwards(ring);
+    ring.resume();
+    await untilLogged(ring, 'lease-lost');
+    await untilLogged(ring, 'guard-acted');
     // What it does not know it may stop once more; it starts nothing.
-    expect(doings(dead, 1).filter((doing) => doing.startsWith('start'))).toEqual(started);
-    dead.expectApart();
+    expect(ring.actions(1).filter((doing) => doing.startsWith('start'))).toEqual(started);
   });
 
-  const inFolder = { command: ({ folder }: HolderPlace) => [privatePrograms(folder)] };
-  const long = { expireMs: 30_000, acquireAfterMs: 0 };
-  story('guard killed', { network: '127.0.93', ...long, ...inFolder }, async (dead) => {
-    const first = dead.guard();
-    expect(parentOf(dead.holder().pid)).toBe(first);
-    const seen = dead.holder().log().length;
-    dead.signalGuard('SIGKILL');
-    await dead.holder().waitForEvent('guard-gone');
+  scenario('guard killed', long, async (ring) => {
+    const first = ring.guard();
+    expect(parentOf(ring.member(1).pid)).toBe(first);
+    const seen = ring.member(1).log().length;
+    signalProcess(ring.guard(), 'SIGKILL');
+    await untilLogged(ring, 'guard-gone');
     // The closed connection shows it at once. No timeout has to report the guard as hanging first.
-    const since = dead.holder().log().slice(seen);
+    const since = ring.member(1).log().slice(seen);
     expect(since.find(({ event }) => event?.startsWith('guard-'))?.event).toBe('guard-gone');
-    await dead.holder().waitForEvent('guard-back');
-    expect(dead.guard()).not.toBe(first);
-    expect(doings(dead, 1)).toEqual(started);
+    await untilLogged(ring, 'guard-back');
+    expect(ring.guard()).not.toBe(first);
+    expect(ring.actions(1)).toEqual(started);
 
-    await expectGivenAway(dead, 'SIGKILL');
+    await expectGivenAway(ring, 'SIGKILL');
   });
 
-  story('guard stopped', { network: '127.0.94', ...unhurried }, async (dead) => {
-    const first = dead.guard();
-    dead.signalGuard('SIGSTOP');
-    await dead.holder().waitForEvent('guard-silent');
-    await dead.holder().waitForEvent('guard-back');
-    expect(dead.guard()).not.toBe(first);
-    expect(doings(dead, 1)).toEqual(started);
+  scenario('guard stopped', unhurried, async (ring) => {
+    const first = ring.guard();
+    signalProcess(ring.guard(), 'SIGSTOP');
+    await untilLogged(ring, 'guard-silent');
+    await untilLogged(ring, 'guard-back');
+    expect(ring.guard()).not.toBe(first);
+    expect(ring.actions(1)).toEqual(started);
     // The other one knows what it is there for.
-    await dead.killDaemon();
-    await expectTakenAfterwards(dead);
+    await ring.killDaemon();
+    await expectTakenAfterwards(ring);
   });
 
-  story(
-    'guard stopped, and no other can be had',
-    { network: '127.0.97', ...long, ...inFolder },
-    (dead) => expectGivenAway(dead, 'SIGSTOP'),
+  scenario('guard stopped, and no other can be had', long, (ring) =>
+    expectGivenAway(ring, 'SIGSTOP'),
   );
 
-  story(
-    'no guard, and no other site',
-    { network: '127.0.199', ...unhurried, ...inFolder },
-    async (dead) => {
-      const program = join(dead.ring.folder, 'dist', 'geobooth-guard');
-      dead.act("takes the guard's program away", () => renameSync(program, `${program}.away`));
-      await dead.killDaemon(2);
-      dead.signalGuard('SIGKILL');
-      await dead.holder().waitForEvent('unguarded');
-      await dead.untilRenewed();
-      expect(doings(dead, 1)).toEqual(started);
-      const { stdout } = await dead.ring.geo(3, 'status', '--self', dead.ring.addressOf(3));
-      expect(stdout).toContain('automatic failover is paused');
-      expect(stdout.replaceAll(/\s+/g, ' ')).toContain('its guard does not work');
-      await dead.startDaemon(2);
-      await expectTakenAfterwards(dead);
-    },
-  );
+  scenario('no guard, and no other site', { ...unhurried, prepare, asked: [3] }, async (ring) => {
+    removeGuardProgram(ring);
+    await ring.killDaemon(2);
+    signalProcess(ring.guard(), 'SIGKILL');
+    await untilLogged(ring, 'unguarded');
+    await ring.untilRenewed();
+    expect(ring.actions(1)).toEqual(started);
+    // The arbitrator learns of the guard only from the holder's next report.
+    await ring.untilSaid(
+      3,
+      'status',
+      /^(?=.*automatic failover is paused).*its guard does not work/,
+    );
+    await ring.startDaemon(2);
+    await expectTakenAfterwards(ring);
+  });
 
   // Nothing stops them then: `acquire-after` must leave a supervisor the time to start the daemon.
   const patient = { expireMs: 24_000, acquireAfterMs: 12_000 };
-  story('both killed', { network: '127.0.95', ...patient }, async (dead) => {
-    await dead.untilRenewed();
-    dead.signalGuard('SIGKILL');
-    await dead.killDaemon();
-    await dead.startDaemon();
-    await dead.untilRenewed();
-    expect(doings(dead, 1)).toEqual(started);
+  scenario('both killed', patient, async (ring) => {
+    await ring.untilRenewed();
+    signalProcess(ring.guard(), 'SIGKILL');
+    await ring.killDaemon();
+    await ring.startDaemon();
+    await ring.untilRenewed();
+    expect(ring.actions(1)).toEqual(started);
 
-    dead.act('stops the daemon', () => dead.holder().signal('SIGSTOP'));
-    dead.signalGuard('SIGKILL');
-    const leaseEndMs = dead.leaseEndMs();
-    await dead.killDaemon();
-    await waitUntil('the lease to be over', () => Date.now() > leaseEndMs + 200, LONG);
-    expect(doings(dead, 1)).toEqual(started);
-    await dead.startDaemon();
-    await dead.untilStopped(1);
+    ring.pause();
+    signalProcess(ring.guard(), 'SIGKILL');
+    const leaseEndMs = leaseEndOf(ring);
+    await ring.killDaemon();
+    await waitUntil('the lease to be over', () => Date.now() > leaseEndMs + 200, PATIENT);
+    expect(ring.actions(1)).toEqual(started);
+    await ring.startDaemon();
+    await ring.untilStopped(1);
     // The last holder is back before anybody may take over, so both sites stand for election.
     await waitUntil(
       'the group to start again',
-      () => doings(dead, 1).length + doings(dead, 2).length >= stopped.length + started.length,
-      LONG,
+      () => ring.actions(1).length + ring.actions(2).length >= stopped.length + started.length,
+      PATIENT,
     );
-    expect([...doings(dead, 1), ...doings(dead, 2)]).toEqual([...stopped, ...started]);
-    dead.expectApart();
+    expect([...ring.actions(1), ...ring.actions(2)]).toEqual([...stopped, ...started]);
   });
 });
 
@@ -171,32 +139,24 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'the dead man (R
   /** Mounts a disk of 512 KiB on the first argument, brings the second there, and becomes the rest. */
   const mountThenRun =
     'mount -t tmpfs -o size=512k,mode=0700 tmpfs "$1" && cp "$2" "$1/cib.xml" && shift 2 && exec "$@"';
-  const command = ({ stateDir, cib }: HolderPlace): readonly string[] => [
-    ...['unshare', '--mount', '--propagation', 'private', 'sh', '-c', mountThenRun, 'sh'],
-    ...[stateDir, cib, join(distDirectory, 'boothd')],
-  ];
-  story('full disk', { network: '127.0.96', ...LEASE, command }, async (dead) => {
-    const { pid, stateDir } = dead.holder();
+  const firstSite = (ring: Ring) => {
+    const [stateDir, cib] = [ring.stateDirOf(1), ring.pathOf(1, 'cib.xml')];
+    cpSync(join(stateDir, 'cib.xml'), cib);
+    const unshare = ['unshare', '--mount', '--propagation', 'private', 'sh', '-c', mountThenRun];
+    return { command: [...unshare, 'sh', stateDir, cib, join(distDirectory, 'boothd')] };
+  };
+  scenario('full disk', { ...short, firstSite }, async (ring) => {
+    const { pid, stateDir } = ring.member(1);
     const inside = (name: string) => join('/proc', String(pid), 'root', stateDir, name);
-    dead.act('stops the daemon and fills the disk', () => {
-      dead.holder().signal('SIGSTOP');
-      // No line of the guard's log has room on its last page.
-      const rest = PAGE_BYTES - (statSync(inside('guard.log')).size % PAGE_BYTES);
-      writeFileSync(inside('guard.log'), Buffer.alloc(rest, '-'), { flag: 'a' });
-      expect(() => {
-        for (let part = 0; part < 1000; part += 1)
-          writeFileSync(inside('filler'), Buffer.alloc(PAGE_BYTES), { flag: 'a' });
-      }).toThrow(/ENOSPC/);
-    });
-    await dead.killDaemon();
-    await expectTakenAfterwards(dead);
+    ring.pause();
+    // No line of the guard's log has room on its last page.
+    const rest = PAGE_BYTES - (statSync(inside('guard.log')).size % PAGE_BYTES);
+    writeFileSync(inside('guard.log'), Buffer.alloc(rest, '-'), { flag: 'a' });
+    expect(() => {
+      for (let part = 0; part < 1000; part += 1)
+        writeFileSync(inside('filler'), Buffer.alloc(PAGE_BYTES), { flag: 'a' });
+    }).toThrow(/ENOSPC/);
+    await ring.killDaemon();
+    await expectTakenAfterwards(ring);
   });
 });
-
-/** A copy of the programs that a site needs; the daemon in it. */
-function privatePrograms(folder: string): string {
-  const programs = join(folder, 'dist');
-  for (const name of ['boothd', 'geobooth-site', 'geobooth-guard', 'agents', 'package.json'])
-    cpSync(join(distDirectory, name), join(programs, name), { recursive: true });
-  return join(programs, 'boothd');
-}

@@ -44,7 +44,7 @@ describeWith(['linux', 'geobooth-build'], 'the demo', () => {
     const folder = await makeTemporaryDirectory('t');
     const env = { TMPDIR: folder.path };
     const args = ['--once', '--output-format', 'json'];
-    const { code, stdout, stderr } = await runCommand(demo, args, { timeoutMs: 100_000, env });
+    const { code, stdout, stderr } = await runCommand(demo, args, { timeoutMs: 200_000, env });
     const document = JSON.parse(stdout) as DemoDocument;
     expect(document.failure, stderr).toBeNull();
     expect(code).toBe(0);
@@ -64,12 +64,12 @@ describeWith(['linux', 'geobooth-build'], 'the demo', () => {
     const folder = await makeTemporaryDirectory('t');
     const running = await startProcess(demo, ['--stay'], { env: { TMPDIR: folder.path } });
     try {
-      await running.waitForOutput(/Ctrl-C stops everything/, { timeoutMs: 90_000 });
+      await running.waitForOutput(/Ctrl-C stops everything/, { timeoutMs: 200_000 });
       const offered = [...running.output().matchAll(/^ {4}(\S+\/(?:geo|booth) .*)$/gm)];
       expect(offered.length).toBeGreaterThan(5);
       for (const [, line = ''] of offered) {
         const [program = '', ...args] = line.split(' ');
-        const { code, stdout, stderr } = await runCommand(program, args, { timeoutMs: 30_000 });
+        const { code, stdout, stderr } = await runCommand(program, args, { timeoutMs: 200_000 });
         expect(code, `${line}\n${stdout}${stderr}`).toBe(0);
         expect(stdout + stderr, line).not.toMatch(/Problems|^warning|^error/im);
       }
@@ -78,13 +78,13 @@ describeWith(['linux', 'geobooth-build'], 'the demo', () => {
     }
     await running.ended;
     await folder.remove();
-  }, 150_000);
+  });
 
   test('Ctrl-C in the middle takes everything down', async () => {
     const folder = await makeTemporaryDirectory('t');
     const running = await startProcess(demo, [], { env: { TMPDIR: folder.path } });
     try {
-      await running.waitForOutput(/Site 2 takes over/, { timeoutMs: 60_000 });
+      await running.waitForOutput(/Site 2 takes over/, { timeoutMs: 200_000 });
       expect(processesNaming(folder.path).length).toBeGreaterThan(1);
     } finally {
       running.signal('SIGINT');

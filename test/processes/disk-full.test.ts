@@ -6,14 +6,21 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startProcess, type BackgroundProcess } from '../support/background-process.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
-import { readLog } from '../support/ring-daemon.ts';
-import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { askHttp, localPlace } from './http-client.ts';
-import { hasMemory, makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
-import { ask, finalResult, grantOf, leaderAt, revokeOf, waitForLeader } from './raw-client.ts';
+import { loggedBy, PATIENT, TICKET, untilRenewed, type MemberProcess } from './member-process.ts';
+import {
+  ask,
+  finalResult,
+  grantAt,
+  grantOf,
+  leaderAt,
+  resultOf,
+  revokeOf,
+  waitForLeader,
+} from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 /** Mounts a disk of 256 KiB on the first argument, then becomes the program that follows. */
 const mountThenRun =
@@ -27,9 +34,8 @@ const more = ['u', 'v', 'w', 'x', 'y', 'z'];
 describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'with a full disk', () => {
   let ring: Ring;
   let others: readonly MemberProcess[];
-  let full: BackgroundProcess;
-  let disk: string;
-  const log = () => readLog(full.output());
+  let full: MemberProcess;
+  const log = () => full.log();
   const told = (event: string, from = 0) =>
     waitUntil(
       `the member with the full disk to log ${event}`,
@@ -40,39 +46,31 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'with a full dis
         if (found !== undefined) return found;
         throw new Error(full.output().slice(-1500));
       },
-      { timeoutMs: 20_000 },
+      PATIENT,
     );
 
   beforeAll(async () => {
-    const times = ['expire = 6', 'renewal-freq = 1500ms', 'timeout = 300ms', 'retries = 3'];
+    const times = ['expire = 8', 'renewal-freq = 2500ms', 'timeout = 600ms', 'retries = 3'];
     const ticket = [...times, ...more.flatMap((name) => [`ticket = "${name}"`, ...times])];
     ticket.push(`ticket = "${LONG}"`, 'expire = 120', 'timeout = 1', 'retries = 3');
-    ring = await makeRing({ name: 'disk', network: '127.0.44', key: 'a shared secret', ticket });
-    disk = join(ring.folder, 'disk');
-    // -D: it tells of each vote.
-    const daemon = [...ring.argumentsOf(2), '--state-dir', disk, '-D'];
-    full = await startProcess('unshare', [
-      ...['--mount', '--propagation', 'private', 'sh', '-c', mountThenRun, 'sh', disk],
-      ...[join(distDirectory, 'boothd'), ...daemon],
-    ]);
-    others = await Promise.all([ring.start(1), ring.start(3)]);
-    const lock = ring.lockPathOf(2);
-    await waitUntil('the member on the small disk to run', () =>
-      readFileSync(lock, 'utf8').includes('booth_state=started'),
+    ring = await makeRing({ ticket });
+    const unshare = ['unshare', '--mount', '--propagation', 'private', 'sh', '-c', mountThenRun];
+    const command = [...unshare, 'sh', ring.stateDirOf(2), join(distDirectory, 'boothd')];
+    // With -D it logs each vote.
+    full = await ring.start(2, { command, arguments: ['-D'] });
+    others = await ring.startAll([1, 3]);
+    const isVoting = (one: MemberProcess) =>
+      loggedBy(one, 'abstention-ended').length === 2 + more.length;
+    await waitUntil(
+      'all members to vote for all tickets',
+      () => ring.daemons.every(isVoting),
+      PATIENT,
     );
-    await Promise.all(others.map(hasMemory));
-    await waitUntil('the member on the small disk to vote for all tickets', () => {
-      const ended = log().filter(({ event }) => event === 'abstention-ended');
-      return ended.length === 2 + more.length;
-    });
   });
-  afterAll(async () => {
-    await full.kill();
-    await ring.close();
-  });
+  afterAll(() => ring.close());
 
   /** The disk as the member sees it. */
-  const inside = (name: string) => join('/proc', String(full.pid), 'root', disk, name);
+  const inside = (name: string) => join('/proc', String(full.pid), 'root', full.stateDir, name);
   const fillUp = (): void => {
     expect(() => {
       for (let part = 0; part < 1000; part += 1)
@@ -80,21 +78,8 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'with a full dis
     }).toThrow(/ENOSPC/);
   };
 
-  /** Elections of 300 ms fail now and then on a machine that has other things to do. */
-  const grant = (ticket: string) =>
-    waitUntil(
-      `${ticket} to be granted at site 1`,
-      async () => {
-        const result = finalResult(await ask(ring, 1, grantOf(ring, 1, false, ticket), 20_000));
-        if (result === 'success' || result === 'overgrant') return true;
-        throw new Error(result ?? 'no answer');
-      },
-      { timeoutMs: 60_000, everyMs: 500 },
-    );
-
   test('the member stops voting and says so, and votes again when there is room', async () => {
-    await grant(TICKET);
-    await Promise.all(more.map((ticket) => ask(ring, 1, grantOf(ring, 1, false, ticket), 10_000)));
+    for (const ticket of [TICKET, ...more]) await grantAt(ring, 1, ticket);
     await waitForLeader(ring, ring.addressOf(1));
     await told('voted');
     fillUp();
@@ -103,21 +88,16 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'with a full dis
     expect(lost.message).toMatch(/NOT VOTING: .*no space left on the device.*free disk space/);
     expect(lost['level']).toBe('error');
     // The two others renew without it.
-    const renewed = others[0]?.record()['lease'];
-    await waitUntil('a renewal without it', () => others[0]?.record()['lease'] !== renewed);
+    await untilRenewed(others[0]);
     await waitForLeader(ring, ring.addressOf(1), [1]);
 
     // Without the arbitrator only this member could give a quorum: it must not.
     others[1]?.signal('SIGSTOP');
-    await waitForLeader(ring, 'NONE', [1], 30_000);
+    await waitForLeader(ring, 'NONE', [1]);
     const since = log().length;
     const refused = await ask(ring, 2, grantOf(ring, 2), 10_000);
     expect(finalResult(refused)).not.toBe('success');
-    expect(
-      log()
-        .slice(since)
-        .some((line) => line.event === 'voted'),
-    ).toBe(false);
+    expect(log().slice(since)).not.toContainEqual(expect.objectContaining({ event: 'voted' }));
     expect(await leaderAt(ring, 2)).not.toBe(ring.addressOf(2));
     // What is on the disk is what was acknowledged, not a part of what could not be written.
     const kept = readFileSync(inside('journal'));
@@ -146,7 +126,7 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'with a full dis
         // Leases are short: it may have gone to the other site meanwhile.
         const holder = leader === ring.addressOf(2) ? 2 : 1;
         throw new Error(
-          `${leader}: ${String(finalResult(await ask(ring, holder, revokeOf(ring, holder), 20_000)))}`,
+          `${leader}: ${String(await resultOf(ring, holder, revokeOf(ring, holder)))}`,
         );
       },
       { timeoutMs: 60_000, everyMs: 300 },
@@ -154,30 +134,22 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'with a full dis
   });
 
   test('a reload is refused as a whole or in force as a whole, and the ticket stays', async () => {
-    const key = join(ring.folder, 'authkey');
-    const [config, secret] = [readFileSync(ring.config, 'utf8'), readFileSync(key, 'utf8')];
+    const key = ring.keyPathOf(2);
+    const [config, secret] = [readFileSync(ring.configOf(2), 'utf8'), readFileSync(key, 'utf8')];
     const ticketsOf = async (stateDir: string) => {
       const { body } = await askHttp(localPlace(stateDir), { path: '/tickets' });
       return (body as { readonly tickets: readonly Record<string, unknown>[] }).tickets;
     };
-    const held = async () => {
-      const [first] = others;
-      const found = await ticketsOf(first?.stateDir ?? '');
-      return found.find(({ ticket }) => ticket === LONG);
-    };
-    const reload = () => {
-      const place = ['-c', ring.config, '--state-dir', inside('')];
-      const words = ['booth', 'reload', ...place];
-      return runCommand(join(distDirectory, 'geo'), words, { timeoutMs: 120_000 });
-    };
-    await grant(LONG);
-    await waitUntil('the ticket to be held', async () => (await held())?.['isHeldHere'] === true);
-    const { term } = (await held()) ?? {};
+    const held = () => ring.ticketAt(1, LONG);
+    const reload = () => ring.geo(2, 'booth reload --state-dir', inside(''));
+    await grantAt(ring, 1, LONG);
+    await waitUntil('the ticket to be held', async () => (await held()).isHeldHere);
+    const { term } = await held();
     const before = (await ticketsOf(inside(''))).length;
     const since = log().length;
     fillUp();
 
-    writeFileSync(ring.config, `${config}ticket = "new"\n  expire = 120\n`);
+    writeFileSync(ring.configOf(2), `${config}ticket = "new"\n  expire = 120\n`);
     writeFileSync(key, 'another shared secret');
     const refused = await reload();
     expect(refused).toMatchObject({ code: 1, stdout: '' });
@@ -195,7 +167,7 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'with a full dis
 
     rmSync(inside('filler'));
     await told('journal-back', since);
-    writeFileSync(ring.config, config);
+    writeFileSync(ring.configOf(2), config);
     expect(await held()).toMatchObject({ isHeldHere: true, term });
-  }, 300_000);
+  });
 });

@@ -5,31 +5,22 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
+import { KEY, startRing, type Ring } from './ring.ts';
 
-const KEY = 'a shared secret of the ring';
 const PASSWORD = 'hunter2 & "more"';
 
 describeWith(['linux', 'geobooth-build'], 'geo doctor and geo report', () => {
   let ring: Ring;
-  let members: readonly MemberProcess[];
 
   beforeAll(async () => {
-    ring = await makeRing({
-      name: 'doctor',
-      network: '127.0.145',
-      key: KEY,
-      ticket: ['expire = 10', 'timeout = 1', 'retries = 3'],
-    });
-    members = await ring.startAll();
-  }, 120_000);
+    ring = await startRing();
+  });
   afterAll(() => ring.close());
 
   const stateDir = () => ring.stateDirOf(1);
   const geo = (...words: readonly string[]) => ring.geo(1, ...words);
-  const self = () => ['--self', ring.addressOf(1)];
   const examine = async () => {
-    const { code, stdout } = await geo('doctor', ...self(), '--output-format', 'json');
+    const { code, stdout } = await geo('doctor', '--output-format', 'json');
     return {
       code,
       ...(JSON.parse(stdout) as {
@@ -47,7 +38,7 @@ describeWith(['linux', 'geobooth-build'], 'geo doctor and geo report', () => {
         if (seen.code === 0) return seen;
         throw new Error(JSON.stringify(seen.checks.filter(({ weight }) => weight !== 'good')));
       },
-      { timeoutMs: 60_000, everyMs: 500 },
+      { timeoutMs: 60_000, everyMs: 1500 },
     );
     const looked = new Set(checks.map(({ check }) => check));
     for (const check of ['configuration', 'key', 'state', 'disk', 'journal', 'daemon', 'peer']) {
@@ -71,7 +62,7 @@ describeWith(['linux', 'geobooth-build'], 'geo doctor and geo report', () => {
       JSON.stringify({ said: PASSWORD, key: KEY }),
     );
     const file = join(ring.folder, 'report.tar.gz');
-    expect(await geo('report', file, ...self())).toMatchObject({ code: 0, stdout: `${file}\n` });
+    expect(await geo('report', file)).toMatchObject({ code: 0, stdout: `${file}\n` });
     expect((statSync(file).mode & 0o777).toString(8)).toBe('600');
     const unpacked = await runCommand('tar', ['-xzf', file, '-C', ring.folder], {});
     expect(unpacked, unpacked.stderr).toMatchObject({ code: 0, stderr: '' });
@@ -84,18 +75,18 @@ describeWith(['linux', 'geobooth-build'], 'geo doctor and geo report', () => {
         expect(text, name).not.toContain(hidden);
       }
     }
-    expect(texts.get('booth.conf')).toBe(readFileSync(ring.config, 'utf8'));
+    expect(texts.get('booth.conf')).toBe(ring.text);
     expect(texts.get('cib.xml')).toContain('value="/usr/bin/mysqld"');
     expect(texts.get('readiness.json')).toContain('"present": 3');
   });
 
   test('names what is wrong, with a remedy, and ends with 1', async () => {
-    await members[2]?.kill();
-    chmodSync(join(ring.folder, 'authkey'), 0o644);
+    await ring.member(3).kill();
+    chmodSync(ring.keyPathOf(1), 0o644);
     const exposed = await examine();
     expect(exposed).toMatchObject({ code: 1, worst: 'error' });
     expect(exposed.checks.find(({ check }) => check === 'key')?.message).toContain('chmod 600');
-    chmodSync(join(ring.folder, 'authkey'), 0o600);
+    chmodSync(ring.keyPathOf(1), 0o600);
     const gone = (await examine()).checks.filter(({ weight }) => weight === 'error');
     expect(gone).toContainEqual(
       expect.objectContaining({
@@ -103,18 +94,11 @@ describeWith(['linux', 'geobooth-build'], 'geo doctor and geo report', () => {
         message: expect.stringContaining(ring.addressOf(3)),
       }),
     );
-    const { stdout } = await geo('doctor', ...self());
+    const { stdout } = await geo('doctor');
     expect(stdout).toContain('ERROR   peer: ');
     // Behind what pcs prints, and no more than a line or two.
     // Members notice a silent one after a while.
-    const status = await waitUntil(
-      'the status to name what is wrong',
-      async () => {
-        const { stdout: text } = await geo('booth', 'status', ...self());
-        return text.includes('\nREADINESS:\n') && text;
-      },
-      { timeoutMs: 60_000, everyMs: 500 },
-    );
+    const status = await ring.untilSaid(1, 'booth status', / READINESS: /);
     const [, trouble = ''] = status.split('\nREADINESS:\n');
     expect(status).toMatch(/^TICKETS:\n[^]*\nPEERS:\n/);
     expect(trouble).toContain(`error: member-silent at ${ring.addressOf(3)}`);

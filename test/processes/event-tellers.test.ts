@@ -3,15 +3,15 @@
  * at first. A program that hangs holds up nothing.
  */
 import { createHmac } from 'node:crypto';
-import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWith, distDirectory } from '../support/requirements.ts';
-import { runCommand } from '../support/run-command.ts';
+import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
+import { TICKET, untilRenewed, type MemberProcess } from './member-process.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 const SECRET = 'a secret of thirty-two characters';
 
@@ -24,7 +24,7 @@ interface Posted {
 /** Tells all it is told on one line, and never ends when it hears of a loss. */
 const agent = (log: string): string => `#!/bin/sh
 echo "$CRM_alert_kind $CRM_notify_node $CRM_notify_rsc $CRM_notify_task $CRM_alert_rc $CRM_alert_recipient" >> '${log}'
-[ "$CRM_alert_task" != grant ] || sleep 60
+[ "$CRM_alert_task" != grant ] || sleep 600
 `;
 
 describeWith(['linux', 'geobooth-build'], 'events of tickets', () => {
@@ -37,10 +37,7 @@ describeWith(['linux', 'geobooth-build'], 'events of tickets', () => {
     taken()
       .map(({ body }) => JSON.parse(body) as Record<string, unknown>)
       .filter(({ member }) => member === address);
-  const booth = (...words: readonly string[]) =>
-    runCommand(join(distDirectory, 'booth'), [...words, '-c', ring.config, TICKET], {
-      timeoutMs: 60_000,
-    });
+  const booth = (verb: string) => ring.booth(1, `${verb} ${TICKET}`);
 
   beforeAll(async () => {
     server = createServer((request, response) => {
@@ -60,23 +57,19 @@ describeWith(['linux', 'geobooth-build'], 'events of tickets', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;
     ring = await makeRing({
-      name: 'tellers',
-      network: '127.0.208',
-      key: 'a shared secret of the ring',
-      ticket: ['expire = 30', 'renewal-freq = 3', 'timeout = 500ms', 'retries = 3'],
+      ticket: ['expire = 30', 'renewal-freq = 4', 'timeout = 900ms', 'retries = 3'],
     });
     const place = (name: string): string => join(ring.folder, name);
-    writeFileSync(place('tell'), agent(place('told')));
-    chmodSync(place('tell'), 0o755);
+    writeFileSync(place('tell'), agent(place('told')), { mode: 0o755 });
     writeFileSync(place('secret'), `${SECRET}\n`, { mode: 0o600 });
     const settings = [
       `event-agent = "${place('tell')} ops"`,
       `webhook = http://127.0.0.1:${String(port)}/hook?token=hidden`,
       `webhook-secret = ${place('secret')}`,
     ];
-    writeFileSync(place('ring.local.conf'), `${settings.join('\n')}\n`);
+    for (const member of ring.members) ring.addLocal(member, ...settings);
     members = [...(await ring.startAll())];
-  }, 60_000);
+  });
   afterAll(async () => {
     // In order, so that they end what they have started.
     await Promise.all(members.map((member) => member.stop()));
@@ -86,24 +79,19 @@ describeWith(['linux', 'geobooth-build'], 'events of tickets', () => {
 
   test('the program is told, in order; while it hangs the ticket is renewed and revoked', async () => {
     const told = join(ring.folder, 'told');
-    expect((await booth('grant', '-s', ring.addressOf(1))).code).toBe(0);
+    expect((await booth('grant')).code).toBe(0);
     const line = `ticket ${ring.addressOf(1)} ${TICKET} grant 0 ops`;
     await waitUntil('all three members to run the program', () => {
       const lines = existsSync(told) ? readFileSync(told, 'utf8').trimEnd().split('\n') : [];
       return lines.filter((one) => one === line).length === 3;
     });
     const [holder] = members;
-    const lease = () => Number((holder?.record()['lease'] as { until?: number } | null)?.until);
-    const before = lease();
-    expect(before).toBeGreaterThan(0);
-    await waitUntil('the ticket to be renewed twice', () => lease() > before + 4000, {
-      timeoutMs: 30_000,
-    });
-    expect((await booth('revoke', '-s', ring.addressOf(1))).code).toBe(0);
+    await untilRenewed(holder, 2);
+    expect((await booth('revoke')).code).toBe(0);
     expect(holder?.log().some(({ event }) => event === 'lease-lost')).toBe(false);
     // It is still at the grant.
     expect(readFileSync(told, 'utf8')).not.toContain('revoke');
-  }, 60_000);
+  });
 
   test('the webhook gets every event until it takes it, once, signed, under an id that stays', async () => {
     for (const address of ring.addresses) {
@@ -128,15 +116,15 @@ describeWith(['linux', 'geobooth-build'], 'events of tickets', () => {
     const [, , arbitrator] = members;
     await arbitrator?.waitForEvent('webhook-failed');
     for (const member of members) expect(member.output()).not.toMatch(/hidden|a secret of/);
-  }, 120_000);
+  });
 
   test('what happened before a restart is not told again, and what was not taken is', async () => {
     const count = taken().length;
     await members[2]?.stop();
-    writeFileSync(join(ring.folder, `state-${ring.addressOf(3)}`, 'webhook-told'), '1\n');
+    writeFileSync(ring.pathOf(3, 'state/webhook-told'), '1\n');
     members[2] = await ring.start(3);
     await waitUntil('the second event to be told anew', () => taken().length === count + 1);
     const [, second, again] = eventsOf(ring.addressOf(3));
     expect(again).toEqual(second);
-  }, 60_000);
+  });
 });

@@ -1,9 +1,11 @@
 /** A member of the ring that the test plays itself: it knows the key and answers what it likes. */
-import { assert } from '../../core/base/assert.ts';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { MemberId } from '../../core/base/address.ts';
-import { bootId } from '../../core/host/boot-clock.ts';
+import { assert } from '../../core/base/assert.ts';
 import { bootNote } from '../../core/daemon/journal/boot-note.ts';
 import { encodeEntries, encodeHeader, markOf } from '../../core/daemon/journal/journal-format.ts';
+import { bootId } from '../../core/host/boot-clock.ts';
 import { bootEntry, ticketEntry } from '../../core/ring/member/journal-entry.ts';
 import { initialDurable } from '../../core/ring/ticket/state.ts';
 import { openDatagram } from '../../core/ring/wire/decode-datagram.ts';
@@ -11,10 +13,9 @@ import { encodeRingMessage } from '../../core/ring/wire/encode.ts';
 import type { RingMessage } from '../../core/ring/wire/message.ts';
 import { blankMessage } from '../support/blank-message.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { idOfAddress, TICKET, type Ring } from './member-process.ts';
+import { idOfAddress, TICKET } from './member-process.ts';
 import { openPeer, sentNow, type RawPeer } from './raw-client.ts';
+import type { Ring } from './ring.ts';
 
 interface Question {
   readonly ticket?: string;
@@ -98,13 +99,10 @@ export async function playMember(ring: Ring, member: number): Promise<ForgedPeer
 }
 
 /** A journal that forgot nothing and knows of no promise: its member votes from the start. */
-export const blankJournal = (tickets: readonly string[] = [TICKET]): Buffer =>
+const blankJournal = (): Buffer =>
   Buffer.concat([
     encodeHeader({ isComplete: true }),
-    encodeEntries(1, [
-      bootEntry(bootId(), Date.now(), 1),
-      ...tickets.map((ticket) => ticketEntry(ticket, initialDurable)),
-    ]),
+    encodeEntries(1, [bootEntry(bootId(), Date.now(), 1), ticketEntry(TICKET, initialDurable)]),
   ]);
 
 /** Gives members that memory before their first start. */

@@ -20,10 +20,10 @@ import { describeWith, distDirectory } from '../support/requirements.ts';
 import { readLog } from '../support/ring-daemon.ts';
 import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, type Ring } from './member-process.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 const boothd = join(distDirectory, 'boothd');
-const WAIT = { timeoutMs: 20_000, everyMs: 10 };
+const WAIT = { timeoutMs: 60_000, everyMs: 10 };
 
 let ring: Ring;
 let folder: string;
@@ -35,7 +35,7 @@ const stateDir = (): string => join(folder, 'state');
 const lockLine = (): string => (existsSync(lockPath()) ? readFileSync(lockPath(), 'utf8') : '');
 const guards = (): readonly number[] => guardsServing(stateDir());
 const inBackground = (): readonly string[] => [
-  ...['daemon', '-c', ring.config, '--self', ring.addressOf(1)],
+  ...['daemon', '-c', ring.configOf(1), '--self', ring.addressOf(1)],
   ...['--state-dir', stateDir(), '-l', lockPath()],
   ...['--cluster', 'embedded', '--log-format', 'json'],
 ];
@@ -59,19 +59,14 @@ async function start(env: Readonly<Record<string, string>> = {}): Promise<Starte
 }
 
 const lineOfBooth = (): string =>
-  `boothd ${ring.config} site for [${ring.addressOf(1)}]:${String(ring.port)}`;
+  `boothd ${ring.configOf(1)} site for [${ring.addressOf(1)}]:${String(ring.port)}`;
 
 const untilGone = (...pids: readonly number[]): Promise<unknown> =>
   waitUntil('the processes to end', () => !pids.some(isRunning), WAIT);
 
 describeWith(['linux', 'geobooth-build'], 'a site whose guard is there first', () => {
   beforeAll(async () => {
-    ring = await makeRing({
-      name: 'guard-first',
-      network: '127.0.98',
-      key: 'a shared secret',
-      ticket: ['expire = 60', 'timeout = 1'],
-    });
+    ring = await makeRing({ ticket: ['expire = 60', 'timeout = 1'] });
   });
   afterAll(() => ring.close());
   afterEach(async () => {
@@ -95,15 +90,7 @@ describeWith(['linux', 'geobooth-build'], 'a site whose guard is there first', (
     expect(commandLineOf(guard)).toBe(`geobooth-guard ${stateDir()}`);
     // Whoever looks for boothd finds one.
     expect(commandLineOf(front.pid)).toBe('geobooth-stand-in');
-    const { stdout } = await runCommand(boothd, [
-      'status',
-      '-c',
-      ring.config,
-      '-l',
-      lockPath(),
-      '--self',
-      ring.addressOf(1),
-    ]);
+    const { stdout } = await ring.run(1, [`boothd status -c ${ring.configOf(1)} -l ${lockPath()}`]);
     expect(stdout).toContain(`booth_pid=${String(daemon)} `);
     const output = readlinkSync(`/proc/${String(daemon)}/fd/1`);
     expect(descriptorsOf(front.pid)).toContain(output);

@@ -1,199 +1,139 @@
-// When a site may start the service, with real daemons and embedded clusters. The ledgers of the resources are the judge.
+// When a site may start the service, with real daemons on hosts. The ledgers of the resources are the judge.
+import { writeFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { RESOURCES, type ChaosRing } from './chaos/chaos-ring.ts';
-import {
-  evidenceOf,
-  expectUndisturbed,
-  geoAt,
-  LIMIT_MS,
-  needs,
-  PATIENT,
-  play,
-  tokenAt,
-  untilRenewed,
-  untilRunning,
-  untilStopped,
-  waitForLeader,
-  type Cast,
-} from './chaos/scene.ts';
-
-// Each test has a ring of its own, and mostly waits for it.
-vi.setConfig({ maxConcurrency: 3, testTimeout: LIMIT_MS });
+import { PATIENT } from './member-process.ts';
+import { needsOfHosts, play, RESOURCES, type ServiceRing } from './service-ring.ts';
+import { expectUndisturbed, tokenAt } from './undisturbed.ts';
 
 const stop = { takesMs: 0, timeoutMs: 2000 };
-const lease = { expireMs: 5000, renewalMs: 1250, timeoutMs: 300, stops: [stop, stop] };
-/** Tolerates a renewal that takes 4 s. With `lease`, a busy machine that delays one renewal by 1.2 s stops the service. */
-const patientLease = { ...lease, expireMs: 12_000, renewalMs: 4500, timeoutMs: 1000 };
-/** Leaves a daemon time to start again on a busy machine before its guard stops the service. */
-const longLease = { ...lease, expireMs: 60_000 };
+const lease = { hasHosts: true, expireMs: 6000, stops: [stop] };
+/** Tolerates a renewal that takes 4 s, for tests in which the service must never stop. */
+const patientLease = { ...lease, expireMs: 12_000, renewalMs: 4100 };
 
 /** No event says that a failover will not come, so this watches for longer than one would take: two leases and the stops. */
-async function expectNoFailover({ ring, other }: Cast): Promise<void> {
+async function expectNoFailover(ring: ServiceRing): Promise<void> {
   await sleep(2 * ring.plan.expireMs + RESOURCES.length * stop.timeoutMs);
-  expect((await evidenceOf(ring, other.name)).ledger).toEqual([]);
+  expect(ring.ledger(2)).toEqual([]);
 }
 
-async function forceGrant({ ring, other }: Cast): Promise<void> {
-  expect(await ring.ask('grant', other.name, { isForced: true })).toMatchObject({
-    outcome: 'done',
-  });
-  await untilRunning(ring, other);
+async function forceGrant(ring: ServiceRing): Promise<void> {
+  expect(await ring.operate('grant', 2, { isForced: true })).toMatchObject({ outcome: 'done' });
+  await ring.untilRunning(2);
 }
 
-const untilStopBegins = (ring: ChaosRing, site: string): Promise<boolean> =>
-  waitUntil(
-    `a stop at ${site}`,
-    async () => (await evidenceOf(ring, site)).ledger.some(({ action }) => action === 'stop'),
-    PATIENT,
-  );
-
-describeWith(needs, 'a site that stops more slowly than its successor', () => {
-  const stops = [{ takesMs: 5000, timeoutMs: 7000 }, stop];
-
-  test.concurrent('is waited for when it is cut off', () =>
-    play(
-      async ({ ring, holder, other }) => {
-        await ring.lab.network.cutOff(holder.name);
-        await untilRunning(ring, other);
-      },
-      { ...lease, stops },
-    ),
-  );
-
-  test.concurrent('is waited for when its daemon is dead and its guard stops the service', () =>
-    play(
-      async ({ ring, holder, other }) => {
-        await holder.killDaemon();
-        await untilRunning(ring, other);
-      },
-      { ...lease, stops },
-    ),
+describeWith(needsOfHosts, 'a site that stops more slowly than its successor', () => {
+  test.concurrent.each<[string, (ring: ServiceRing) => Promise<unknown>]>([
+    ['it is cut off', (ring) => ring.lab.network.cutOff('site1')],
+    ['its daemon is dead and its guard stops the service', (ring) => ring.killDaemon()],
+  ])('is waited for when %s', (_when, fault) =>
+    play({ ...lease, stops: [{ takesMs: 5000, timeoutMs: 7000 }, stop] }, async (ring) => {
+      await fault(ring);
+      await ring.untilRunning(2);
+    }),
   );
 });
 
-describeWith(needs, 'a site whose handler fails, and then its stop,', () => {
+describeWith(needsOfHosts, 'a site whose handler fails, and then its stop,', () => {
   const plan = { ...lease, handler: '#!/bin/sh\n[ ! -e /etc/booth/sick ]\n' };
+  const marksOf = (ring: ServiceRing) => RESOURCES.map((id) => ring.pathOf(1, `${id}.state.stuck`));
 
-  async function failStop(cast: Cast): Promise<void> {
-    const { ring, holder } = cast;
-    await holder.setStopsFailing(true);
-    await holder.host.writeConfiguration('sick', '');
-    await untilStopBegins(ring, holder.name);
-    await expectNoFailover(cast);
+  async function failStop(ring: ServiceRing): Promise<void> {
+    for (const mark of marksOf(ring)) writeFileSync(mark, '');
+    await ring.lab.host('site1').writeConfiguration('sick', '');
+    await waitUntil('a stop', () => ring.actions(1).includes('stop second'), PATIENT);
+    await expectNoFailover(ring);
   }
 
   test.concurrent('blocks the failover and a grant until a cleanup has stopped the service', () =>
-    play(async (cast) => {
-      const { ring, holder, other } = cast;
-      await failStop(cast);
-      expect((await ring.ask('grant', other.name)).outcome).toBe('refused');
-      await holder.setStopsFailing(false);
-      await geoAt(holder, 'resource', 'cleanup');
-      await untilStopped(ring, holder);
-      await untilRunning(ring, other);
-    }, plan),
+    play(plan, async (ring) => {
+      await failStop(ring);
+      expect((await ring.operate('grant', 2)).outcome).toBe('refused');
+      for (const mark of marksOf(ring)) rmSync(mark);
+      await ring.say(1, 'resource cleanup');
+      await ring.untilStopped(1);
+      await ring.untilRunning(2);
+    }),
   );
 
   test.concurrent('does not block a forced grant', () =>
-    play(
-      async (cast) => {
-        await failStop(cast);
-        await forceGrant(cast);
-      },
-      plan,
-      ['forced-grant'],
-    ),
+    play(plan, (ring) => failStop(ring).then(() => forceGrant(ring)), ['forced-grant']),
   );
 });
 
-describeWith(needs, 'a holder in maintenance mode that is cut off', () => {
-  async function cutInMaintenance(cast: Cast): Promise<void> {
-    const { ring, holder } = cast;
-    await geoAt(holder, 'property', 'set', 'maintenance-mode=true');
-    await untilRenewed(ring, holder);
-    await ring.lab.network.cutOff(holder.name);
-    await expectNoFailover(cast);
+describeWith(needsOfHosts, 'a holder in maintenance mode that is cut off', () => {
+  async function cutInMaintenance(ring: ServiceRing): Promise<void> {
+    await ring.say(1, 'property set maintenance-mode=true');
+    await ring.untilRenewed(1, 2);
+    await ring.lab.network.cutOff('site1');
+    await expectNoFailover(ring);
   }
 
   test.concurrent('pauses the failover, and gets the ticket back when the network heals', () =>
-    play(async (cast) => {
-      const { ring, holder, other } = cast;
-      await cutInMaintenance(cast);
+    play(patientLease, async (ring) => {
+      await cutInMaintenance(ring);
       await ring.lab.network.heal();
-      await waitForLeader(ring, holder.name, ring.members);
-      await untilRenewed(ring, holder);
-      await geoAt(holder, 'property', 'set', 'maintenance-mode=false');
-      await untilRenewed(ring, holder);
-      const { ledger } = await evidenceOf(ring, holder.name);
-      expect(ledger.filter(({ action }) => action === 'stop')).toEqual([]);
+      await ring.untilLeader(1);
+      await ring.untilRenewed(1, 2);
+      await ring.say(1, 'property set maintenance-mode=false');
+      await ring.untilRenewed(1, 2);
+      expect(ring.actions(1)).toEqual(['start first', 'start second']);
       // The pause has ended with the maintenance.
-      await ring.lab.network.cutOff(holder.name);
-      await untilRunning(ring, other);
-    }, patientLease),
+      await ring.lab.network.cutOff('site1');
+      await ring.untilRunning(2);
+    }),
   );
 
   test.concurrent('blocks a grant unless it is forced', () =>
     play(
-      async (cast) => {
-        await cutInMaintenance(cast);
-        expect((await cast.ring.ask('grant', cast.other.name)).outcome).toBe('refused');
-        await forceGrant(cast);
-      },
       lease,
+      async (ring) => {
+        await cutInMaintenance(ring);
+        expect((await ring.operate('grant', 2)).outcome).toBe('refused');
+        await forceGrant(ring);
+      },
       ['forced-grant'],
     ),
   );
 });
 
-describeWith(needs, 'the service keeps running with the same fencing token', () => {
-  const routine = (work: (cast: Cast) => Promise<void>) => async (cast: Cast) => {
-    const { ring, holder } = cast;
-    const token = await tokenAt(holder);
-    await work(cast);
-    await waitForLeader(ring, holder.name, ring.members);
-    await untilRenewed(ring, holder, 3);
-    expect(await tokenAt(holder)).toBe(token);
-    await expectUndisturbed(cast);
+describeWith(needsOfHosts, 'the service keeps running with the same fencing token', () => {
+  const routine = (work: (ring: ServiceRing) => Promise<void>) => async (ring: ServiceRing) => {
+    const token = await tokenAt(ring, 1);
+    await work(ring);
+    await ring.untilLeader(1);
+    await ring.untilRenewed(1, 3);
+    expect(await tokenAt(ring, 1)).toBe(token);
+    await expectUndisturbed(ring);
   };
 
-  test.concurrent(
-    'when the other site, and then the arbitrator, is cut off for two leases and returns',
-    () =>
-      play(
-        routine(async ({ ring, holder, other, arbitrator }) => {
-          const { expireMs, renewalMs } = patientLease;
-          for (const member of [other, arbitrator]) {
-            await ring.lab.network.cutOff(member.name);
-            await untilRenewed(ring, holder, (2 * expireMs) / renewalMs);
-            await ring.lab.network.heal();
-            await waitForLeader(ring, holder.name, [member]);
-            await untilRenewed(ring, holder);
-          }
-        }),
-        patientLease,
-      ),
+  const cutOffEach = routine(async (ring) => {
+    for (const member of [2, 3]) {
+      await ring.lab.network.cutOff(ring.nameOf(member));
+      await ring.untilRenewed(1, (2 * patientLease.expireMs) / patientLease.renewalMs);
+      await ring.lab.network.heal();
+      await ring.untilLeader(1, [member]);
+      await ring.untilRenewed(1, 2);
+    }
+  });
+  test.concurrent('when the other site, and then the arbitrator, is cut off for two leases', () =>
+    play(patientLease, cutOffEach),
   );
 
-  test.concurrent(
-    'when the daemon of the holder restarts or crashes, also with the arbitrator down',
-    () =>
-      play(
-        routine(async ({ ring, holder, arbitrator }) => {
-          const restart = async (end: () => Promise<void>): Promise<void> => {
-            await end();
-            await holder.start();
-            await holder.untilServing();
-            await untilRenewed(ring, holder);
-          };
-          await restart(holder.endDaemon);
-          await arbitrator.endDaemon();
-          await restart(holder.killDaemon);
-          await arbitrator.start();
-        }),
-        longLease,
-      ),
+  const restartTwice = routine(async (ring) => {
+    await ring.endDaemon(1);
+    await ring.startDaemon(1);
+    await ring.untilRenewed(1, 2);
+    await ring.endDaemon(3);
+    await ring.killDaemon(1);
+    await ring.startDaemon(1);
+    await ring.untilRenewed(1, 2);
+    await ring.startDaemon(3);
+  });
+  // The lease leaves a daemon time to start on a busy machine before its guard stops the service.
+  test.concurrent('when the daemon of the holder restarts, or crashes without an arbitrator', () =>
+    play({ ...patientLease, expireMs: 60_000 }, restartTwice),
   );
 });

@@ -5,11 +5,10 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWith, distDirectory } from '../support/requirements.ts';
-import { runCommand, type CommandOutcome } from '../support/run-command.ts';
+import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { askHttp, localPlace } from './http-client.ts';
-import { makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
+import { TICKET, type MemberProcess } from './member-process.ts';
+import { startRing, type Ring } from './ring.ts';
 
 interface Event {
   readonly number: number;
@@ -22,20 +21,12 @@ interface Event {
 describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
   let ring: Ring;
   const member = (index: number): MemberProcess => ring.member(index);
-  const geo = (...words: readonly string[]): Promise<CommandOutcome> =>
-    runCommand(join(distDirectory, 'geo'), words, { timeoutMs: 60_000 });
   const history = (index: number, ...words: readonly string[]) =>
-    geo('booth', 'history', '--state-dir', member(index).stateDir, ...words);
-  const eventsAt = async (index: number): Promise<readonly Event[]> => {
-    const { stdout } = await history(index, TICKET, '--output-format', 'json');
-    return (JSON.parse(stdout) as { readonly events: readonly Event[] }).events;
-  };
-  const change = (verb: 'grant' | 'revoke', index: number, ...more: readonly string[]) =>
-    runCommand(
-      join(distDirectory, 'booth'),
-      [verb, '-c', ring.config, '-s', ring.addressOf(index), ...more, TICKET],
-      { timeoutMs: 60_000 },
-    );
+    ring.geo(index, 'booth history', ...words);
+  const eventsAt = async (index: number): Promise<readonly Event[]> =>
+    (await ring.get<{ events: readonly Event[] }>(index, `/history?ticket=${TICKET}`)).events;
+  const change = (verb: 'grant' | 'revoke', index: number) =>
+    ring.booth(index, `${verb} ${TICKET}`);
   /** Every member has one more event of this kind, about this site, and its own words for who asked. */
   const recorded = (event: string, site: number, indices: readonly number[]) =>
     waitUntil(
@@ -66,22 +57,18 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
         ),
       );
       const isKnown = found.every(
-        (events) => events.length === 1 && events[0]?.by.startsWith('operator at 127.0.'),
+        (events) => events.length === 1 && events[0]?.by.startsWith('operator at 127.'),
       );
       if (!isKnown) throw new Error(JSON.stringify(found));
       return found;
     });
 
   beforeAll(async () => {
-    ring = await makeRing({
-      name: 'history',
-      network: '127.0.207',
-      key: 'a shared secret of the ring',
-      // A restarted site stands for election after `timeout`, and must have heard the arbitrator by then.
+    // A restarted site stands for election after `timeout`, and must have heard the arbitrator by then.
+    ring = await startRing({
       ticket: ['expire = 20', 'renewal-freq = 9', 'timeout = 2', 'retries = 3'],
     });
-    await ring.startAll();
-  }, 60_000);
+  });
   afterAll(() => ring.close());
 
   test('grant, failover and revoke, with who asked, at every member', async () => {
@@ -118,10 +105,10 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
       const numbers = (await eventsAt(index)).map(({ number }) => number);
       expect(numbers).toEqual([...new Set(numbers)].toSorted((a, b) => a - b));
     }
-  }, 120_000);
+  });
 
   test('as text, as csv and over HTTP it is the same', async () => {
-    const events = await eventsAt(3);
+    const { events } = JSON.parse((await history(3, TICKET, '--output-format json')).stdout);
     const story = (await history(3, TICKET)).stdout.trimEnd().split('\n');
     const [first, second] = [ring.addressOf(1), ring.addressOf(2)];
     expect(story).toEqual([
@@ -137,11 +124,7 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
     const [head, ...rows] = csv.stdout.trimEnd().split('\r\n');
     expect(head).toBe('number,time,ticket,event,site,term,by,isForced,outcome,why');
     expect(rows).toHaveLength(2);
-    const { stateDir } = member(3);
-    const { status, body } = await askHttp(localPlace(stateDir), {
-      path: `/history?ticket=${TICKET}&limit=2`,
-    });
-    expect(status).toBe(200);
+    const body = await ring.get(3, `/history?ticket=${TICKET}&limit=2`);
     expect(body).toMatchObject({ server: ring.addressOf(3), events: events.slice(-2), faults: [] });
     expect((await history(3, '--since', '2099-01-01')).stdout).toBe('');
     expect((await history(3, '--since', 'yesterday')).stderr).toContain(
@@ -165,7 +148,7 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
     expect(after.some(({ event }) => event === 'damage')).toBe(true);
     expect(after.at(-1)?.number).toBeGreaterThan(before.length);
     expect((await history(3)).code).toBe(1);
-  }, 60_000);
+  });
 
   test('a last line torn by a crash is cut off, and that is no damage', async () => {
     const path = join(member(2).stateDir, 'history');
@@ -183,5 +166,5 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
     const known = before.map((event) => ({ ...event, by: expect.anything() }));
     expect(events?.slice(0, before.length)).toEqual(known);
     expect(faults).toEqual([]);
-  }, 60_000);
+  });
 });

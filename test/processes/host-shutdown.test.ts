@@ -114,5 +114,5 @@ TimeoutStopSec=5
     // Nothing is left that would have to be killed.
     const { stdout } = await host.run('ps -eo args');
     expect(stdout.split('\n').filter((line) => line.includes(place(here)))).toEqual([]);
-  }, 120_000);
+  });
 });

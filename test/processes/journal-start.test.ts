@@ -6,14 +6,14 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { crc32 } from '../../core/base/address.ts';
-import { runCommand } from '../support/run-command.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
+import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory } from './forged-peer.ts';
-import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
+import type { MemberProcess } from './member-process.ts';
 import { ask, finalResult, grantOf, leaderAt } from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
-const network = '127.0.42';
 const spanMs = 60_000;
 
 /** A frame of the journal as its format says: checksum, number, length, text. */
@@ -32,11 +32,9 @@ describeWith(['linux', 'geobooth-build'], 'a member that starts', () => {
   let next = 0;
   beforeAll(async () => {
     const ticket = ['expire = 60', 'timeout = 1', 'retries = 3'];
-    ring = await makeRing({ name: 'journal', network, key: null, ticket, sites: 6 });
+    ring = await makeRing({ key: null, ticket, sites: 6 });
   });
-  afterAll(async () => {
-    await ring.close();
-  });
+  afterAll(() => ring.close());
 
   /** A member of its own for each test, so that they do not see each other's files. */
   const startOn = async (journal: string | Buffer): Promise<MemberProcess> => {
@@ -106,11 +104,9 @@ describeWith(['linux', 'geobooth-build'], 'a ring that needs the vote of a damag
   // For each run of the test: what it leaves behind would be in the way of a second one.
   beforeEach(async () => {
     const ticket = ['expire = 3', 'timeout = 300ms', 'retries = 3'];
-    ring = await makeRing({ name: 'torn', network: '127.0.67', key: null, ticket });
+    ring = await makeRing({ key: null, ticket });
   });
-  afterEach(async () => {
-    await ring.close();
-  });
+  afterEach(() => ring.close());
 
   test('has it again when the longest promise it may have forgotten is over', async () => {
     // Site 2 is never there, so that nobody can prove to the arbitrator that it promised nothing.
@@ -148,13 +144,11 @@ describeWith(['linux', 'geobooth-build'], 'a daemon without root', () => {
   let mayReach = true;
   const boothd = join(distDirectory, 'boothd');
   beforeAll(async () => {
-    ring = await makeRing({ name: 'rights', network: '127.0.43', key: null, ticket: [] });
+    ring = await makeRing({ key: null, ticket: [] });
     const reach = await runCommand(...asNobody('test', ['-r', boothd]));
     mayReach = reach.code === 0;
   });
-  afterAll(async () => {
-    await ring.close();
-  });
+  afterAll(() => ring.close());
   const start = (args: readonly string[]) =>
     runCommand(...asNobody(boothd, args), { timeoutMs: 30_000 });
 
@@ -182,7 +176,7 @@ describeWith(['linux', 'geobooth-build'], 'a daemon without root', () => {
     const key = join(ring.folder, 'key');
     const config = join(ring.folder, 'signed.conf');
     writeFileSync(key, 'a shared secret', { mode: process.getuid?.() === 0 ? 0o600 : 0o000 });
-    writeFileSync(config, `authfile = ${key}\n${readFileSync(ring.config, 'utf8')}`);
+    writeFileSync(config, `authfile = ${key}\n${ring.text}`);
     const outcome = await start([...ring.argumentsOf(1), '-c', config]);
     expect(outcome.stderr).toMatch(
       /^error: authfile \S+ cannot be read: permission denied \(EACCES\) \[authfile-unreadable\]\n$/,

@@ -5,40 +5,26 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeRequest } from '../../core/ring/wire/encode.ts';
 import { freePort } from '../support/free-port.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
-import {
-  type Daemon,
-  daemonArguments,
-  printConfiguration,
-  startDaemon,
-  writeKey,
-} from '../support/ring-daemon.ts';
+import { type Daemon, printConfiguration, startDaemon, writeKey } from '../support/ring-daemon.ts';
 import { runCommand } from '../support/run-command.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { API_PORT, askHttp } from './http-client.ts';
-import {
-  idOfAddress,
-  keyOf,
-  type MemberProcess,
-  newestRecord,
-  startMember,
-  waitForStart,
-} from './member-process.ts';
+import { idOfAddress, keyOf, newestRecord, PATIENT, type MemberProcess } from './member-process.ts';
 import { openPeer, sentNow } from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 const NETWORK = '127.0.245';
 const ARBITRATOR = `${NETWORK}.9`;
 const at = (...hosts: readonly number[]) => hosts.map((host) => `${NETWORK}.${String(host)}`);
 const SITES = { acme: at(1, 2), bolt: at(3, 4), twin: at(1, 2) };
-const LONG = { timeoutMs: 40_000, everyMs: 100 };
 const PROGRAM = join(distDirectory, 'geobooth-arbitrator');
 
 describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
-  let folder: TemporaryDirectory;
-  let port = 0;
+  /** Its four sites get the configurations of their rings. */
+  let hosts: Ring;
   let arbitrator: Daemon;
   const sites = new Map<string, MemberProcess>();
-  const path = (...parts: readonly string[]): string => join(folder.path, ...parts);
+  const path = (...parts: readonly string[]): string => join(hosts.folder, ...parts);
   const configOf = (ring: string): string => path('rings', `${ring}.conf`);
   const recordOf = (ring: string) => newestRecord(path('state', ring), 't');
 
@@ -48,53 +34,55 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
       ...addresses.map((one) => ['site', one] as const),
       ['arbitrator', ARBITRATOR] as const,
     ];
-    const tickets = ['ticket = t', 'expire = 6', 'timeout = 500ms', 'retries = 3'];
-    writeFileSync(configOf(ring), printConfiguration({ port, authfile, members, tickets }));
+    const tickets = ['ticket = t', 'expire = 8', 'timeout = 900ms', 'retries = 3'];
+    writeFileSync(
+      configOf(ring),
+      printConfiguration({ port: hosts.port, authfile, members, tickets }),
+    );
   }
 
   async function startArbitrator(): Promise<void> {
     const places = ['--rings', path('rings'), '--state-dir', path('state')];
     const options = ['--self', ARBITRATOR, '--api-listen', ARBITRATOR, '--log-format', 'json'];
     arbitrator = await startDaemon({ name: 'rings', command: [PROGRAM, ...places, ...options] });
-    await arbitrator.waitForEvent('started', LONG);
+    await arbitrator.waitForEvent('started', PATIENT);
   }
 
   async function startSite(ring: string, address: string): Promise<void> {
-    const own = { stateDir: path(`state-${address}`), lockPath: path(`lock-${address}.pid`) };
-    const args = daemonArguments({ ...own, address, config: configOf(ring) });
-    const site = await startMember(address, folder.path, [...args, '--cluster', 'none']);
-    sites.set(address, site);
-    await waitForStart(site);
+    const member = hosts.addresses.indexOf(address) + 1;
+    hosts.editConfig(() => readFileSync(configOf(ring), 'utf8'), [member]);
+    sites.set(address, await hosts.start(member));
   }
 
   async function reload(): Promise<string> {
     const before = arbitrator.output().length;
     const since = (): string => arbitrator.output().slice(before);
     arbitrator.signal('SIGHUP');
-    await waitUntil('the reload', () => since().includes('rings-reloaded'), LONG);
+    await waitUntil('the reload', () => since().includes('rings-reloaded'), PATIENT);
     return since();
   }
 
   const booth = (ring: string, command: string, address: string, ...words: readonly string[]) =>
-    runCommand(
-      join(distDirectory, 'booth'),
-      [command, '-c', configOf(ring), '-s', address, ...words],
-      {
-        timeoutMs: 30_000,
-      },
-    );
+    runCommand(join(distDirectory, 'booth'), [
+      command,
+      '-c',
+      configOf(ring),
+      '-s',
+      address,
+      ...words,
+    ]);
   const untilHolder = (ring: string, site: string) =>
     waitUntil(
       `${site} to hold the ticket of ${ring}`,
       async () => (await booth(ring, 'list', ARBITRATOR)).stdout.includes(`leader: ${site},`),
-      LONG,
+      { ...PATIENT, everyMs: 2000 },
     );
   /** The other site of the ring must be dead, so that only the arbitrator can acknowledge the renewal. */
   async function untilRenewed(site: string): Promise<void> {
     const lease = () => sites.get(site)?.record()['lease'] as { until: number; since: number };
     for (const before of [lease(), null]) {
       const { until, since } = before ?? lease();
-      await waitUntil(`a renewal at ${site}`, () => lease().until > until, LONG);
+      await waitUntil(`a renewal at ${site}`, () => lease().until > until, PATIENT);
       expect(lease().since).toBe(since);
     }
   }
@@ -104,8 +92,7 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
   const [[acme1 = '', acme2 = ''], [bolt1 = '', bolt2 = '']] = [SITES.acme, SITES.bolt];
 
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('many-rings');
-    port = await freePort([ARBITRATOR, ...SITES.acme, ...SITES.bolt]);
+    hosts = await makeRing({ network: NETWORK, sites: 4, arbitrators: 0, key: null });
     mkdirSync(path('rings'));
     for (const [ring, addresses] of Object.entries(SITES))
       writeRing(ring, addresses, `the key of ${ring}`);
@@ -114,11 +101,11 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
       ...SITES.acme.map((address) => startSite('acme', address)),
       ...SITES.bolt.map((address) => startSite('bolt', address)),
     ]);
-    for (const site of sites.values()) await site.waitForEvent('abstention-ended', LONG);
-  }, 120_000);
+    for (const site of sites.values()) await site.waitForEvent('abstention-ended', PATIENT);
+  });
   afterAll(async () => {
-    await Promise.all([arbitrator, ...sites.values()].map((daemon) => daemon.kill()));
-    await folder.remove();
+    await arbitrator.kill();
+    await hosts.close();
   });
 
   test('each ring has its own holder, and a packet changes no other ring', async () => {
@@ -131,21 +118,8 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
   });
 
   test('a site counts on it for a failover', async () => {
-    const status = () =>
-      runCommand(join(distDirectory, 'geo'), [
-        ...['status', '-c', configOf('acme')],
-        ...['--self', acme1, '--state-dir', path(`state-${acme1}`)],
-      ]);
-    await waitUntil(
-      'a ready site',
-      async () => {
-        const { stdout } = await status();
-        expect(stdout).toContain(`next: ${acme2} (ready)`);
-        expect(stdout).not.toMatch(/problem|warning/i);
-        return true;
-      },
-      LONG,
-    );
+    const ready = new RegExp(`^(?!.*(?:problem|warning)).*next: ${acme2} \\(ready\\)`, 'i');
+    await hosts.untilSaid(1, 'status', ready);
   });
 
   test('it votes in the failovers of both rings', async () => {
@@ -210,7 +184,7 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
 
   test('SIGUSR1 logs the tickets of each ring', async () => {
     arbitrator.signal('SIGUSR1');
-    await waitUntil('the line', () => arbitrator.output().includes('ring twin: t: '), LONG);
+    await waitUntil('the line', () => arbitrator.output().includes('ring twin: t: '), PATIENT);
   });
 
   test('a ring gets a new key and a new ticket while its site still has the old key', async () => {
@@ -223,7 +197,7 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
   });
 
   test('a flood with the key of one ring does not keep the others from renewing', async () => {
-    const peer = await openPeer(`${NETWORK}.20`, 0, port);
+    const peer = await openPeer(`${NETWORK}.20`, 0, hosts.port);
     const request = { command: 'list', from: idOfAddress(acme2) } as const;
     const bytes = encodeRequest(request, sentNow(), keyOf('the key of twin'));
     const flood = setInterval(() => {
@@ -270,12 +244,8 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
       ['bad', 'none of the rings'],
       ['missing', 'cannot read the folder'],
     ] as const) {
-      const ended = await runCommand(PROGRAM, [
-        '--rings',
-        path(name),
-        '--state-dir',
-        path('state'),
-      ]);
+      const places = ['--rings', path(name), '--state-dir', path('state')];
+      const ended = await runCommand(PROGRAM, places);
       expect([ended.code, ended.stderr]).toEqual([1, expect.stringContaining(reason)]);
     }
   });

@@ -1,46 +1,34 @@
 /** What Prometheus gets from real daemons, and how that changes with what happens to the ring. */
-import { appendFileSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readSiteKey } from '../../core/client/here/site-key.ts';
 import { families } from '../../core/ring/metrics/families.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
-import { runCommand, runOrThrow } from '../support/run-command.ts';
+import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { API_PORT, askHttp, localPlace } from './http-client.ts';
-import { hasMemory, makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
+import { API_PORT, askHttp } from './http-client.ts';
+import { PATIENT, TICKET } from './member-process.ts';
 import { ask, finalResult, openPeer } from './raw-client.ts';
-
-const NETWORK = '127.0.233';
-const LONG = { timeoutMs: 30_000, everyMs: 200 };
+import { makeRing, type Ring } from './ring.ts';
 
 describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () => {
   let ring: Ring;
-  let members: readonly MemberProcess[];
 
   beforeAll(async () => {
-    ring = await makeRing({
-      name: 'metrics',
-      network: NETWORK,
-      key: 'a shared secret of the ring',
-      ticket: ['expire = 10', 'renewal-freq = 3', 'timeout = 500ms', 'retries = 3'],
-    });
+    const ticket = ['expire = 10', 'renewal-freq = 3', 'timeout = 700ms', 'retries = 3'];
+    // Site 1 has a cluster of its own, and so a guard.
+    ring = await makeRing({ ticket, embedded: [1] });
     for (const [index, location] of ['paris', 'lyon'].entries())
-      appendFileSync(ring.config, `#geobooth: location = ${location} ${ring.addresses[index]}\n`);
-    // A site with a cluster of its own, and so with a guard.
-    const site = ring.start(1, { arguments: ['--cluster', 'embedded'] });
-    members = await Promise.all([site, ring.start(2), ring.start(3)]);
-    await Promise.all(members.map(hasMemory));
-  }, 60_000);
+      ring.editConfig(
+        (text) => `${text}#geobooth: location = ${location} ${ring.addresses[index]}\n`,
+      );
+    await ring.startAll();
+  });
   afterAll(() => ring.close());
 
-  const stateDirOf = (index: number): string => members[index - 1]?.stateDir ?? '';
-  const geo = (index: number, ...words: readonly string[]) =>
-    runOrThrow(`${distDirectory}/geo`, [...words, '--state-dir', stateDirOf(index)], {
-      timeoutMs: 60_000,
-    });
   const textAt = async (index: number): Promise<string> => {
-    const { status, text } = await askHttp(localPlace(stateDirOf(index)), { path: '/metrics' });
+    const { status, text } = await ring.http(index, { path: '/metrics' });
     expect(status, text).toBe(200);
     return text;
   };
@@ -49,12 +37,12 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
     waitUntil(
       `${series} at member ${String(index)}`,
       async () => withoutRing(await textAt(index)).includes(`\ngeobooth_${series}\n`),
-      LONG,
+      PATIENT,
     );
   const untilAll = (series: string) => Promise.all([1, 2, 3].map((index) => until(index, series)));
 
   test('a read token opens them, and promtool accepts them', async () => {
-    const { stdout } = await geo(1, 'token', 'create', '--right', 'read');
+    const stdout = await ring.say(1, 'token', 'create', '--right', 'read');
     const place = { host: ring.addressOf(1), port: API_PORT };
     expect((await askHttp(place, { path: '/metrics' })).status).toBe(401);
     const headers = { authorization: `Bearer ${stdout.trim()}` };
@@ -66,8 +54,8 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
 
   test('geo metrics writes them for the textfile collector, and removes them when the daemon is gone', async () => {
     const file = `${ring.folder}/geobooth.prom`;
-    expect((await geo(1, 'metrics')).stdout).toContain('\ngeobooth_members{');
-    await geo(1, 'metrics', '--output', file);
+    expect(await ring.say(1, 'metrics')).toContain('\ngeobooth_members{');
+    await ring.say(1, 'metrics', '--output', file);
     expect(readFileSync(file, 'utf8')).toContain('\ngeobooth_members{');
     expect(statSync(file).mode & 0o777).toBe(0o644);
     const gone = ['metrics', '--output', file, '--state-dir', ring.folder];
@@ -79,7 +67,7 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
 
   test('a granted ticket is held at one member, and renewed', async () => {
     await untilAll(`ticket_standing{ticket="${TICKET}",standing="never-granted"} 1`);
-    await geo(1, 'booth', 'ticket', 'grant', TICKET, ring.addressOf(1), '--config', ring.config);
+    await ring.say(1, 'booth', 'ticket', 'grant', TICKET, ring.addressOf(1));
     await untilAll(`ticket_standing{ticket="${TICKET}",standing="held"} 1`);
     await until(1, `ticket_held{ticket="${TICKET}"} 1`);
     await until(2, `ticket_held{ticket="${TICKET}"} 0`);
@@ -90,7 +78,7 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
 
   test('a move shows at the new site', async () => {
     const words = ['booth', 'ticket', 'move', TICKET, ring.addressOf(2)];
-    await geo(1, ...words, '--config', ring.config);
+    await ring.say(1, ...words);
     await until(2, `ticket_held{ticket="${TICKET}"} 1`);
     await until(1, `ticket_held{ticket="${TICKET}"} 0`);
     await until(1, 'moves_total{outcome="succeeded"} 1');
@@ -98,7 +86,7 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
 
   test('a dead arbitrator is down for the others', async () => {
     await untilAll('spare_members{} 1');
-    await members[2]?.kill();
+    await ring.member(3).kill();
     const peer = ring.addressOf(3);
     for (const index of [1, 2]) {
       await until(index, `peer_up{peer="${peer}"} 0`);
@@ -110,9 +98,9 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
   test('a member that has lost its state names the same ring again', async () => {
     const idAt = async (index: number) => /ring="(\w+)"/.exec(await textAt(index))?.[1];
     const id = await idAt(1);
-    rmSync(stateDirOf(3), { recursive: true });
+    rmSync(ring.stateDirOf(3), { recursive: true });
     await ring.start(3);
-    await waitUntil('the same ring', async () => (await idAt(3)) === id, LONG);
+    await waitUntil('the same ring', async () => (await idAt(3)) === id, PATIENT);
     expect([await idAt(1), await idAt(2)]).toEqual([id, id]);
   });
 
@@ -161,15 +149,15 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
   }
 
   test('every metric is there, no series twice, and all members name the same ring', async () => {
-    const stranger = await openPeer(`${NETWORK}.9`, 0, ring.port);
+    const stranger = await openPeer(`${ring.addressOf(1)}9`, 0, ring.port);
     await stranger.send(ring.addressOf(1), Buffer.from('no message'));
     await stranger.close();
     await until(1, 'packets_refused_total{reason="too-short"} 1');
     const texts = await Promise.all([1, 2, 3].map(textAt));
     texts.push(await withCopyBehind());
     // With a resource at one site only, no failover is predicted any more.
-    await geo(1, 'resource', 'create', 'web', 'ocf:geobooth:dummy', '--disabled');
-    await geo(1, 'constraint', 'ticket', 'add', 't', 'web');
+    await ring.say(1, 'resource', 'create', 'web', 'ocf:geobooth:dummy', '--disabled');
+    await ring.say(1, 'constraint', 'ticket', 'add', 't', 'web');
     await until(1, 'resource_failures{ticket="t",resource="web"} 0');
     texts.push(await textAt(1));
     const found = new Set<string>();

@@ -2,7 +2,7 @@
  * The web page in a real browser, on a real ring: what happens shows at once in every tab, and a ticket moves by the
  * buttons of the page. It asks nobody but its member, and axe finds nothing in either theme.
  */
-import { appendFileSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import axe from 'axe-core';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
@@ -12,31 +12,31 @@ import { startProcess } from '../support/background-process.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { linkOf, openBrowser, openPage } from './browser.ts';
-import { startDeadManRing, type DeadManRing } from './dead-man-ring.ts';
 import { API_PORT } from './http-client.ts';
-import { makeRing, TICKET } from './member-process.ts';
+import { TICKET } from './member-process.ts';
+import { makeRing } from './ring.ts';
+import { startServiceRing, type ServiceRing } from './service-ring.ts';
 
 const NETWORK = '127.0.235';
 const PROXY_PORT = 19_443;
 const LONG = { timeout: 60_000 };
-const EXPIRE_MS = 8000;
 
 describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
-  let ring: DeadManRing;
+  let ring: ServiceRing;
   let browser: Browser;
   let context: BrowserContext;
   let page: Page;
   let streams = 0;
   /** Requests to others, violations of the page's policy, and errors of its script. */
   const wrong: string[] = [];
-  const address = (member: number): string => ring.ring.addressOf(member);
+  const address = (member: number): string => ring.addressOf(member);
   const heldBy = (tab: Page, site: number) =>
     tab.locator('.ticket .holder', { hasText: address(site) }).waitFor(LONG);
 
   beforeAll(async () => {
-    const times = { expireMs: EXPIRE_MS, acquireAfterMs: 500 };
+    const plan = { network: NETWORK, expireMs: 10_000, acquireAfterMs: 7000 };
     [ring, browser] = await Promise.all([
-      startDeadManRing({ name: 'page', network: NETWORK, ...times }),
+      startServiceRing({ ...plan, stops: [{ takesMs: 3000, timeoutMs: 20_000 }] }),
       openBrowser(),
     ]);
     context = await browser.newContext({ ignoreHTTPSErrors: true });
@@ -48,7 +48,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
       if (message.text().includes('Content Security Policy')) wrong.push(message.text());
     });
     context.on('weberror', (error) => wrong.push(String(error.error())));
-    page = await openPage(context, await linkOf(ring.daemonOf(2).stateDir));
+    page = await openPage(context, await linkOf(ring, 2));
   });
   afterEach(() => {
     expect(wrong).toEqual([]);
@@ -111,7 +111,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     const own = await browser.newContext({ ignoreHTTPSErrors: true });
     const tab = await own.newPage();
     await tab.clock.install();
-    const link = await linkOf(ring.daemonOf(2).stateDir);
+    const link = await linkOf(ring, 2);
     await tab.goto(link);
     await heldBy(tab, 1);
     await own.setOffline(true);
@@ -145,24 +145,16 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
   });
 
   test('a move that is called off goes back', async () => {
-    const slow = await startDeadManRing({
-      name: 'page-slow',
-      network: '127.0.238',
-      stopMs: 1500,
-      expireMs: EXPIRE_MS,
-      acquireAfterMs: 4000,
-    });
-    try {
-      const own = await browser.newContext({ ignoreHTTPSErrors: true });
-      const tab = await openPage(own, await linkOf(slow.daemonOf(3).stateDir));
-      await tab.getByRole('button', { name: 'Move' }).click();
-      await tab.getByRole('button', { name: 'Move now' }).click(LONG);
-      await tab.getByRole('button', { name: 'Cancel: back to 127.0.238.1' }).click(LONG);
-      await tab.getByText('is at 127.0.238.1 again: cancelled by alice').first().waitFor(LONG);
-      expect(slow.ledger(2)).toEqual([]);
-    } finally {
-      await slow.close();
-    }
+    const sinceMs = Date.now();
+    await ring.untilRunning(1);
+    await page.getByRole('button', { name: 'Move' }).click();
+    await page.getByRole('button', { name: 'Move now' }).click(LONG);
+    await page.getByRole('button', { name: `Cancel: back to ${address(1)}` }).click(LONG);
+    await page
+      .getByText(`is at ${address(1)} again: cancelled by alice`)
+      .first()
+      .waitFor(LONG);
+    expect(ring.actions(2, sinceMs)).toEqual([]);
   });
 
   test('a revoke wants the name of the ticket', async () => {
@@ -184,20 +176,13 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
   });
 
   test('the members are grouped by location', async () => {
-    const located = await makeRing({
-      name: 'page-locations',
-      network: '127.0.247',
-      ticket: [],
-      key: 'a shared secret of the ring',
-      sites: 3,
-      arbitrators: 0,
-    });
+    const located = await makeRing({ sites: 3, arbitrators: 0 });
     const [one, two, three] = located.addresses;
-    appendFileSync(located.config, `#geobooth: location = paris ${one} ${three}\n`);
+    located.editConfig((text) => `${text}#geobooth: location = paris ${one} ${three}\n`);
     const own = await browser.newContext({ ignoreHTTPSErrors: true });
     try {
       await located.startAll();
-      const tab = await openPage(own, await linkOf(located.stateDirOf(1)));
+      const tab = await openPage(own, await linkOf(located, 1));
       await expect
         .poll(() => tab.locator('.map h3, .map li').allTextContents())
         .toEqual(
@@ -213,7 +198,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     const manual = readFileSync('docs/page.md', 'utf8');
     const [block = ''] = /location [^}]*\}/.exec(manual) ?? [];
     const location = block.replace('/ring/', '/a/b/').replace('192.168.11.100', address(2));
-    const { folder } = ring.ring;
+    const { folder } = ring;
     const [certificate, config] = ['proxy.pem', 'nginx.conf'].map((name) => join(folder, name));
     writeFileSync(certificate ?? '', makePem(`${NETWORK}.9`));
     writeFileSync(
@@ -226,7 +211,7 @@ http { access_log off; client_body_temp_path ${folder}/body; proxy_temp_path ${f
     );
     const nginx = await startProcess('nginx', ['-c', config ?? '', '-p', folder]);
     try {
-      const [, secret = ''] = (await linkOf(ring.daemonOf(2).stateDir)).split('/ui/');
+      const [, secret = ''] = (await linkOf(ring, 2)).split('/ui/');
       const proxied = `https://${NETWORK}.9:${String(PROXY_PORT)}/a/b/ui/${secret}`;
       const tab = await openPage(context, proxied);
       await tab.getByText('nobody holds it').waitFor(LONG);

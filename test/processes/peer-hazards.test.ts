@@ -2,30 +2,27 @@
  * Sends invalid and unusual messages to a running geobooth member.
  * The other members are played by the test, which holds the key.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { memberIdOf } from '../../core/base/address.ts';
 import { sign } from '../../core/ring/wire/authentication.ts';
 import type { RingMessage } from '../../core/ring/wire/message.ts';
-import { describeWith, testWith } from '../support/requirements.ts';
+import { startProcess } from '../support/background-process.ts';
+import { describeWith, distDirectory, testWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory, obey, playMember, type ForgedPeer } from './forged-peer.ts';
-import {
-  makeRing,
-  startMember,
-  waitForStart,
-  type MemberProcess,
-  type Ring,
-} from './member-process.ts';
+import { loggedBy, type MemberProcess } from './member-process.ts';
 import {
   answersIn,
-  ask,
   finalResult,
+  grantAt,
   grantOf,
   leaderAt,
   openConnection,
   requestBytes,
 } from './raw-client.ts';
+import { KEY, makeRing, type Ring } from './ring.ts';
 
 const shortTimes = ['expire = 3', 'timeout = 300ms', 'retries = 3'];
 
@@ -36,12 +33,8 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
   const [second, third] = [() => peers[0] as ForgedPeer, () => peers[1] as ForgedPeer];
   const one = () => ring.addressOf(1);
 
-  const setUp = async (
-    network: string,
-    ticket = shortTimes,
-    key: string | null = 'a shared secret',
-  ) => {
-    ring = await makeRing({ name: 'peers', network, key, ticket });
+  const setUp = async (ticket = shortTimes, key: string | null = KEY) => {
+    ring = await makeRing({ key, ticket });
     giveMemory(ring, [1]);
     peers = [await playMember(ring, 2), await playMember(ring, 3)];
     site = await ring.start(1);
@@ -60,12 +53,12 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
   };
 
   test.each([
-    ['with', 'a shared secret', '127.0.55'],
-    ['without', null, '127.0.56'],
+    ['with', KEY],
+    ['without', null],
   ] as const)(
     'unknown senders, borrowed leaders and short datagrams change nothing, %s authfile',
-    async (_title, key, network) => {
-      await setUp(network, shortTimes, key);
+    async (_title, key) => {
+      await setUp(shortTimes, key);
       const before = site.record();
       const claim = { command: 'heartbeat', leader: second().id, term: 9, validFor: 3 } as const;
       for (const from of [0xffffffff, 0, 1, 0x7fffffff])
@@ -94,7 +87,7 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
   );
 
   test('votes for nobody elect nobody', async () => {
-    await setUp('127.0.57');
+    await setUp();
     for (const peer of peers) {
       peer.answer((message) =>
         message.command === 'req-vote'
@@ -104,7 +97,7 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
     }
     const client = await openConnection({ address: one(), port: ring.port });
     client.socket.write(requestBytes(ring, grantOf(ring, 1)));
-    const lost = () => site.log().filter(({ event }) => event === 'election-lost');
+    const lost = () => loggedBy(site, 'election-lost');
     await waitUntil('three elections to be lost', () => lost().length >= 3);
     expect(lost().map((line) => line['votes'])).toEqual([1, 1, 1]);
     expect(heard().some(({ command }) => command === 'heartbeat')).toBe(false);
@@ -115,36 +108,29 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
   });
 
   test('a leader asked for its vote around the end of its lease leads in nobody else’s name', async () => {
-    await setUp('127.0.58', [...shortTimes, 'renewal-freq = 20']);
+    await setUp([...shortTimes, 'renewal-freq = 20']);
     let isObeyed = true;
     for (const peer of peers) peer.answer((message) => (isObeyed ? obey(message) : null));
-    expect(finalResult(await ask(ring, 1, grantOf(ring, 1), 10_000))).toBe('success');
+    await grantAt(ring, 1);
     const term = Number(site.record()['term']);
     isObeyed = false;
+    const request = {
+      command: 'req-vote',
+      leader: second().id,
+      term,
+      reason: 'ticket-lost',
+    } as const;
+    const askForVote = () => second().say(one(), { ...request, isMarked: false, leaseUnit: null });
     await waitUntil(
       'the lease to be lost',
       async () => {
-        await second().say(one(), {
-          command: 'req-vote',
-          leader: second().id,
-          term,
-          reason: 'ticket-lost',
-          isMarked: false,
-          leaseUnit: null,
-        });
+        await askForVote();
         return site.log().some(({ event }) => event === 'lease-lost');
       },
       { everyMs: 20 },
     );
     for (let time = 0; time < 20; time += 1) {
-      await second().say(one(), {
-        command: 'req-vote',
-        leader: second().id,
-        term,
-        reason: 'ticket-lost',
-        isMarked: false,
-        leaseUnit: null,
-      });
+      await askForVote();
       await second().settle(one(), { mayBeBound: true });
     }
     const claims = heard().filter(({ command }) => command === 'heartbeat' || command === 'update');
@@ -155,13 +141,13 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
   });
 
   testWith(['ipv6'], 'a member finds its own IPv6 address and starts', async () => {
-    ring = await makeRing({ name: 'ipv6', network: '127.0.59', key: null, ticket: [] });
+    ring = await makeRing({ key: null, ticket: [] });
     peers = [];
-    writeFileSync(ring.config, readFileSync(ring.config, 'utf8').replace(one(), '::1'));
+    ring.editConfig((text) => text.replace(one(), '::1'));
+    rmSync(ring.pathOf(1, 'ring.local.conf'));
     const args = ring.argumentsOf(1).filter((word) => word !== '--self' && word !== one());
-    const member = await startMember(one(), ring.folder, args);
-    await waitForStart(member).finally(() => member.stop());
-    expect(readFileSync(ring.config, 'utf8')).toContain('::1');
+    const member = await startProcess(join(distDirectory, 'boothd'), args);
+    await member.waitForOutput(/"event":"started"/).finally(() => member.stop());
     expect(await member.ended).toEqual({ code: 0, signal: null });
   });
 });

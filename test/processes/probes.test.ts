@@ -4,8 +4,8 @@ import { codesOf } from '../booth-recording/dissect.ts';
 import { datagramProbes, requestProbes, type Probe } from '../core/ring/wire/probes.ts';
 import { describeWith } from '../support/requirements.ts';
 import { giveMemory, playMember, type ForgedPeer } from './forged-peer.ts';
-import { makeRing, type Ring } from './member-process.ts';
-import { ask, exchange, finalResult } from './raw-client.ts';
+import { exchange, resultOf } from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 function expectAnswers({ key }: Ring, { title, answer }: Probe, received: readonly Buffer[]): void {
   const found = received.map((bytes) => {
@@ -34,11 +34,11 @@ async function sendRequest(ring: Ring, probe: Probe): Promise<void> {
 
 describeWith(['linux', 'geobooth-build'], 'unusual and invalid packets at a running member', () => {
   test.concurrent.each([
-    ['with a key', '127.0.52', 'a shared secret'],
-    ['without a key', '127.0.53', null],
-  ])('each gets the expected answer %s', async (_title, network, secret) => {
+    ['with a key', 'a shared secret'],
+    ['without a key', null],
+  ])('each gets the expected answer %s', async (_title, secret) => {
     const ticket = ['expire = 40', 'timeout = 3', 'retries = 3'];
-    const ring = await makeRing({ name: 'probes', network, key: secret, ticket });
+    const ring = await makeRing({ key: secret, ticket });
     giveMemory(ring, [1]);
     const played = await playMember(ring, 2);
     try {
@@ -48,9 +48,7 @@ describeWith(['linux', 'geobooth-build'], 'unusual and invalid packets at a runn
       const setting = { secret, nowSecs, sender: ring.idOf(2), receiver: ring.idOf(1) };
       for (const probe of requestProbes(setting)) await sendRequest(ring, probe);
       for (const probe of datagramProbes(setting)) await sendDatagram(ring, played, probe);
-      expect(finalResult(await ask(ring, 1, { command: 'list', from: ring.idOf(1) }))).toBe(
-        'success',
-      );
+      expect(await resultOf(ring, 1, { command: 'list', from: ring.idOf(1) })).toBe('success');
       expect(member.end()).toBeUndefined();
     } finally {
       await played.close();

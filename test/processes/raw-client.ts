@@ -7,7 +7,8 @@ import { encodeRequest } from '../../core/ring/wire/encode.ts';
 import type { ClientAnswer, ClientRequest, SentAt } from '../../core/ring/wire/message.ts';
 import { answerStream, feed } from '../../core/ring/wire/stream.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { TICKET, type Ring } from './member-process.ts';
+import { PATIENT, TICKET } from './member-process.ts';
+import type { Ring } from './ring.ts';
 
 /** A connection that was opened; `received` grows until `ended`. */
 export interface RawConnection {
@@ -65,7 +66,7 @@ export async function exchange(
   if (options.isEnding === true) connection.socket.end();
   let timer: NodeJS.Timeout | undefined;
   const tooLate = new Promise<'left open'>((resolve) => {
-    timer = setTimeout(() => resolve('left open'), options.timeoutMs ?? 5000);
+    timer = setTimeout(() => resolve('left open'), options.timeoutMs ?? PATIENT.timeoutMs);
   });
   const end = await Promise.race([connection.ended, tooLate]);
   clearTimeout(timer);
@@ -114,8 +115,7 @@ export async function ask(
   timeoutMs?: number,
 ): Promise<readonly ClientAnswer[]> {
   const place = { address: ring.addressOf(member), port: ring.port };
-  const options = timeoutMs === undefined ? {} : { timeoutMs };
-  const { received } = await exchange(place, requestBytes(ring, request), options);
+  const { received } = await exchange(place, requestBytes(ring, request), { timeoutMs });
   return answersIn(received, ring);
 }
 
@@ -125,6 +125,15 @@ export const finalResult = (answers: readonly ClientAnswer[]): string | null => 
   if (last === undefined) return null;
   return last.form === 'text' ? 'success' : last.result;
 };
+
+export const resultOf = async (...words: Parameters<typeof ask>): Promise<string | null> =>
+  finalResult(await ask(...words));
+
+/** Throws unless the grant succeeds. */
+export async function grantAt(ring: Ring, site: number, ticket = TICKET): Promise<void> {
+  const result = await resultOf(ring, site, grantOf(ring, site, false, ticket));
+  assert(result === 'success', `the grant of ${ticket} succeeds, but its result is ${result}`);
+}
 
 export const grantOf = (
   ring: Ring,
@@ -137,10 +146,10 @@ export const grantOf = (
   ticket,
   options: untilCommit(isForced),
 });
-export const revokeOf = (ring: Ring, member: number): ClientRequest => ({
+export const revokeOf = (ring: Ring, member: number, ticket = TICKET): ClientRequest => ({
   command: 'revoke-request',
   from: ring.idOf(member),
-  ticket: TICKET,
+  ticket,
   options: untilCommit(),
 });
 
@@ -163,7 +172,6 @@ export const waitForLeader = (
   ring: Ring,
   leader: string,
   members: readonly number[] = [1, 2, 3],
-  timeoutMs = 15_000,
 ): Promise<true> =>
   waitUntil(
     `members ${members.join(', ')} to show leader ${leader}`,
@@ -172,7 +180,7 @@ export const waitForLeader = (
       if (shown.every((one) => one === leader)) return true;
       throw new Error(shown.join(', '));
     },
-    { timeoutMs, everyMs: 50 },
+    PATIENT,
   );
 
 /** A peer's socket, bound to its address and the ring's port. */

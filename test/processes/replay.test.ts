@@ -8,7 +8,7 @@ import { assert } from '../../core/base/assert.ts';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory, playMember, type ForgedPeer } from './forged-peer.ts';
-import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
+import { loggedBy, type MemberProcess } from './member-process.ts';
 import {
   answersIn,
   ask,
@@ -17,9 +17,11 @@ import {
   grantOf,
   leaderAt,
   requestBytes,
+  resultOf,
   revokeOf,
   waitForLeader,
 } from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 const network = '127.0.51';
 
@@ -75,7 +77,7 @@ describeWith(['linux', 'geobooth-build'], 'recorded messages', () => {
 
   beforeAll(async () => {
     const ticket = ['expire = 30', 'timeout = 1', 'retries = 3'];
-    ring = await makeRing({ name: 'replay', network, key: 'a shared secret', ticket });
+    ring = await makeRing({ network, ticket });
     giveMemory(ring, [1, 3]);
     played = await playMember(ring, 2);
     [site, arbitrator] = await Promise.all([ring.start(1), ring.start(3)]);
@@ -121,10 +123,10 @@ describeWith(['linux', 'geobooth-build'], 'recorded messages', () => {
     expect(finalResult(answersIn(granted.received, ring))).toBe('success');
     expect(await leaderAt(ring, 1)).toBe(one);
     const { term } = record(site);
-    expect(finalResult(await ask(ring, 1, revokeOf(ring, 1), 15_000))).toBe('success');
+    expect(await resultOf(ring, 1, revokeOf(ring, 1))).toBe('success');
     await waitForLeader(ring, 'none', [1, 3]);
 
-    const grants = () => site.log().filter(({ event }) => event === 'grant-requested').length;
+    const grants = () => loggedBy(site, 'grant-requested').length;
     const expectRefused = async (): Promise<void> => {
       const before = grants();
       const replayed = await exchange(place, grant);

@@ -1,59 +1,37 @@
 /** What real daemons say of themselves, and hear of each other, over port 9929 and HTTP. */
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { HeardReport, ReportsDocument } from '../../core/ring/report/heard-reports.ts';
+import { parseAddress } from '../../core/base/address.ts';
+import { assert } from '../../core/base/assert.ts';
 import { requestMemberReport } from '../../core/client/request-member-report.ts';
 import { tcpDial } from '../../core/client/tcp-dial.ts';
 import type { RingMember } from '../../core/ring/config/model.ts';
-import { assert } from '../../core/base/assert.ts';
-import { parseAddress } from '../../core/base/address.ts';
+import type { HeardReport, ReportsDocument } from '../../core/ring/report/heard-reports.ts';
 import { describeWith } from '../support/requirements.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { askHttp, localPlace } from './http-client.ts';
-import { keyOf, makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
+import { keyOf, TICKET } from './member-process.ts';
+import { KEY, makeRing, type Ring } from './ring.ts';
 
 describeWith(['linux', 'geobooth-build'], 'reports of members', () => {
   let ring: Ring;
-  let members: readonly MemberProcess[];
-  let folder: TemporaryDirectory;
   let refusing = '';
 
   beforeAll(async () => {
-    folder = await makeTemporaryDirectory('refusing-handler');
-    refusing = join(folder.path, 'handler');
+    ring = await makeRing();
+    refusing = join(ring.folder, 'handler');
     writeFileSync(refusing, '#!/bin/sh\n# GEOBOOTH_DRY_RUN: it only looks\nexit 1\n', {
       mode: 0o755,
     });
-    ring = await makeRing({
-      name: 'reports',
-      network: '127.0.143',
-      key: 'a shared secret of the ring',
-      ticket: [
-        ...['expire = 10', 'timeout = 1', 'retries = 3'],
-        ...[`before-acquire-handler = ${refusing}`, 'attr-prereq = auto role eq standby'],
-      ],
-    });
-    members = await ring.startAll();
-  }, 60_000);
-  afterAll(async () => {
-    await ring.close();
-    await folder.remove();
+    const lines = `before-acquire-handler = ${refusing}\nattr-prereq = auto role eq standby\n`;
+    ring.editConfig((text) => text + lines);
+    await ring.startAll();
   });
+  afterAll(() => ring.close());
 
-  const reportsAt = async (index: number): Promise<ReportsDocument> => {
-    const member = members[index - 1];
-    assert(member !== undefined, 'there is such a member');
-    const { status, body } = await askHttp(localPlace(member.stateDir), { path: '/reports' });
-    expect(status).toBe(200);
-    return body as ReportsDocument;
-  };
-  const heardAt = async (index: number, of: number): Promise<HeardReport> => {
-    const found = (await reportsAt(index)).members[of - 1];
-    assert(found !== undefined, 'there is such a member');
-    return found;
-  };
+  const reportsAt = (index: number) => ring.get<ReportsDocument>(index, '/reports');
+  const heardAt = async (index: number, of: number): Promise<HeardReport> =>
+    (await reportsAt(index)).members[of - 1];
   const place = (index: number): RingMember => {
     const address = parseAddress(ring.addressOf(index));
     assert(address !== null, 'an address');
@@ -100,7 +78,7 @@ describeWith(['linux', 'geobooth-build'], 'reports of members', () => {
         from: ring.idOf(1),
         timeoutMs: 10_000,
       });
-    const fresh = await ask('a shared secret of the ring');
+    const fresh = await ask(KEY);
     assert(fresh.ok, 'it answers');
     const { report, askedEpochMs, answeredEpochMs } = fresh.value;
     expect(report.address).toBe(ring.addressOf(2));
@@ -112,12 +90,12 @@ describeWith(['linux', 'geobooth-build'], 'reports of members', () => {
   test('a file edited by hand is seen everywhere, and a member that is gone is named', async () => {
     const before = (await heardAt(1, 2)).report?.config;
     expect(before?.file).toBe(before?.running);
-    appendFileSync(ring.config, '# by hand\n');
+    ring.editConfig((text) => `${text}# by hand\n`, [2]);
     await waitUntil('the edit to be seen', async () => {
       const config = (await heardAt(1, 2)).report?.config;
       return config !== undefined && config.file !== config.running;
     });
-    await members[1]?.kill();
+    await ring.member(2).kill();
     const gone = await waitUntil('the end to be seen', async () => {
       const heard = await heardAt(3, 2);
       return heard.problem === null ? null : heard;

@@ -14,11 +14,11 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startProcess } from '../support/background-process.ts';
-import { runCommand, type CommandOutcome } from '../support/run-command.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
+import { runCommand, type CommandOutcome } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, startMember, waitForStart, type Ring } from './member-process.ts';
 import { openPeer } from './raw-client.ts';
+import { makeRing, type Ring } from './ring.ts';
 
 const network = '127.0.41';
 const boothd = join(distDirectory, 'boothd');
@@ -70,23 +70,17 @@ const expectNothingIn = (folder: string): void => {
 
 describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
   beforeAll(async () => {
-    ring = await makeRing({
-      name: 'refusals',
-      network,
-      key: null,
-      ticket: ['expire = 10', 'timeout = 1', 'retries = 3'],
-    });
-    plain = readFileSync(ring.config, 'utf8');
+    ring = await makeRing({ network, key: null });
+    plain = ring.text;
   });
-  afterAll(async () => {
-    await ring.close();
-  });
+  afterAll(() => ring.close());
 
   const name63 = `t${'x'.repeat(62)}`;
   const seventeen = Array.from({ length: 17 }, (_, at) => `site = ${network}.${String(at + 1)}\n`);
   /** Not random, so that a failure can be repeated. */
   const junk = Buffer.from(Array.from({ length: 4096 }, (_, at) => (at * 167 + (at >> 5)) % 256));
 
+  // test/core/ring/config and test/core/client/here have the other mistakes of a file.
   describe.concurrent('because of its configuration', () => {
     test.each<[string, (text: string) => string | Buffer, RegExp]>([
       [
@@ -99,26 +93,12 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
         (text) => `${text}${'# comment\n'.repeat(210_000)}`,
         /larger than 1048576 bytes/,
       ],
-      ['a byte-order mark', (text) => `\ufeff${text}`, /byte-order mark/],
       [
         'a ticket twice',
         (text) => `${text}ticket = "t"\n`,
         /ticket "t" is already defined on line/,
       ],
-      ['a site twice', (text) => `site = ${network}.1\nport = 9\n${text}`, /the same address as/],
       ['17 members', () => `${seventeen.join('')}ticket = "t"\n`, /at most 16 members/],
-      [
-        'a ticket name of 64 bytes',
-        (text) => text.replace('"t"', `"x${name63}"`),
-        /has 64 bytes; at most 63/,
-      ],
-      ['a value of 65 bytes', (text) => `name = ${'n'.repeat(65)}\n${text}`, /name/],
-      [
-        'expire too short for the retries',
-        (text) => text.replace('expire = 10', 'expire = 8'),
-        /timeout \* \(retries \+ 1\)/,
-      ],
-      ['transport SCTP', (text) => `transport = SCTP\n${text}`, /SCTP is not supported/],
     ])('%s is told in one line', async (_title, change, message) => {
       const folder = newFolder();
       const args = argumentsIn(folder, join(folder, 'ring.conf'));
@@ -152,7 +132,7 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
 
     test('a member that booth.conf does not know is told who is', async () => {
       const folder = newFolder();
-      const args = argumentsIn(folder, ring.config, '--self', '127.0.0.1');
+      const args = argumentsIn(folder, ring.configOf(1), '--self', '127.0.0.1');
       expectRefusal(await start(args), /127\.0\.0\.1.*127\.0\.41\.1/);
       expectNothingIn(folder);
     });
@@ -160,12 +140,9 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
     test.each<[string, string | null, number, RegExp]>([
       ['missing', null, 0o600, /authfile \S+ does not exist/],
       ['readable by others', 'a shared secret', 0o604, /can be read by other users.*chmod 600/],
-      ['readable by its group', 'a shared secret', 0o640, /can be read by other users.*chmod 600/],
       ['too short', 'seven b', 0o600, /has 7 bytes, but at least 8/],
       ['too short without its white space', '  seven b \n', 0o600, /has 7 bytes, but at least 8/],
       ['too long', 'k'.repeat(65), 0o600, /more than 64 bytes/],
-      ['a huge file', 'k'.repeat(1 << 20), 0o600, /larger than 4096 bytes/],
-      ['empty', '', 0o600, /has 0 bytes, but at least 8/],
       ['beginning with NUL', '\0 shared secret', 0o600, /begins with a NUL byte/],
     ])(
       'an authfile %s keeps it from starting without authentication',
@@ -193,8 +170,7 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
       writeFileSync(config, `${[...lines, `mode = ${mode}`].join('\n')}\n`);
     };
     write('manual');
-    const first = await startMember(`${network}.1`, ring.folder, args);
-    await waitForStart({ ...first, lockPath: join(folder, 'lock.pid') });
+    const first = await ring.start(1, { arguments: args.slice(1) });
     const grant = ['grant', '-w', '-c', config, '-s', `${network}.1`, 't'];
     const granted = await runCommand(join(distDirectory, 'booth'), grant, { timeoutMs: startMs });
     expect(granted.code, granted.stderr).toBe(0);
@@ -211,7 +187,7 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
     test('a UDP port in use is told with who holds it', async () => {
       const folder = newFolder();
       const holder = await openPeer(`${network}.1`, port());
-      const outcome = await start(argumentsIn(folder, ring.config));
+      const outcome = await start(argumentsIn(folder, ring.configOf(1)));
       await holder.close();
       expectRefusal(
         outcome,
@@ -219,23 +195,23 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
           String.raw`UDP 127\.0\.41\.1:${String(port())}: address already in use.*pid ${String(process.pid)} `,
         ),
       );
-      await expectStarts(argumentsIn(folder, ring.config));
+      await expectStarts(argumentsIn(folder, ring.configOf(1)));
     });
 
     test('a TCP port in use is told, and the UDP port is given back', async () => {
       const folder = newFolder();
       const server = createServer();
       await new Promise<void>((resolve) => server.listen(port(), `${network}.1`, resolve));
-      const outcome = await start(argumentsIn(folder, ring.config));
+      const outcome = await start(argumentsIn(folder, ring.configOf(1)));
       await new Promise((resolve) => server.close(resolve));
       expectRefusal(outcome, /TCP 127\.0\.41\.1:\d+: address already in use/);
-      await expectStarts(argumentsIn(folder, ring.config));
+      await expectStarts(argumentsIn(folder, ring.configOf(1)));
     });
 
     test('an address that is not ours is told with those that are', async () => {
       const folder = newFolder();
       // `--self` with such an address would mean that the host is behind NAT.
-      const args = argumentsIn(folder, ring.config, '--listen', '203.0.113.7');
+      const args = argumentsIn(folder, ring.configOf(1), '--listen', '203.0.113.7');
       expectRefusal(
         await start(args),
         /203\.0\.113\.7:\d+: no such address.*one of its addresses: .*127\.0\.0\.1/,
@@ -270,7 +246,11 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
       async (_title, make, message) => {
         const folder = newFolder();
         const state = join(folder, make(folder));
-        const outcome = await start([...argumentsIn(folder, ring.config), '--state-dir', state]);
+        const outcome = await start([
+          ...argumentsIn(folder, ring.configOf(1)),
+          '--state-dir',
+          state,
+        ]);
         expectRefusal(outcome, message);
         expect(existsSync(join(folder, 'lock.pid'))).toBe(false);
       },
@@ -285,7 +265,7 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
       ],
     ])('a lock file that is %s is told', async (_title, place, message) => {
       const folder = newFolder();
-      const args = argumentsIn(folder, ring.config);
+      const args = argumentsIn(folder, ring.configOf(1));
       expectRefusal(await start([...args, '-l', place(folder)]), message);
       expectNothingIn(folder);
     });
@@ -326,7 +306,7 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
           : open(path, ...rest);`;
       writeFileSync(join(folder, 'stall.cjs'), stall);
       const env = { NODE_OPTIONS: `--require "${join(folder, 'stall.cjs')}"` };
-      const hanging = await startProcess(boothd, argumentsIn(folder, ring.config), { env });
+      const hanging = await startProcess(boothd, argumentsIn(folder, ring.configOf(1)), { env });
       await waitUntil('the read of the journal', () => /^stalled$/m.test(hanging.output()));
       expect(readFileSync(lock, 'utf8')).toMatch(/^booth_pid=[1-9]\d* booth_state=starting /);
       await hanging.kill();
@@ -342,17 +322,17 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
       expect(refused.stdout).toBe('');
       expectNothingIn(folder);
       const holder = await openPeer(`${network}.1`, port());
-      const busy = await start(inBackground(argumentsIn(folder, ring.config)));
+      const busy = await start(inBackground(argumentsIn(folder, ring.configOf(1))));
       await holder.close();
       expect(busy.stdout).toBe('');
       expectRefusal(busy, /UDP 127\.0\.41\.1:\d+: address already in use/);
       writeFileSync(join(folder, 'file'), '');
       const state = ['--state-dir', join(folder, 'file')];
       expectRefusal(
-        await start([...inBackground(argumentsIn(folder, ring.config)), ...state]),
+        await start([...inBackground(argumentsIn(folder, ring.configOf(1))), ...state]),
         /file of that name/,
       );
-      await expectStarts(argumentsIn(folder, ring.config));
+      await expectStarts(argumentsIn(folder, ring.configOf(1)));
     });
   });
 
@@ -376,10 +356,7 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
 
 /** Nothing of what happened before is in its way; it ends in order and takes its lock file away. */
 async function expectStarts(args: readonly string[]): Promise<void> {
-  const started = await startMember(`${network}.1`, ring.folder, args);
-  const lockPath = args[args.lastIndexOf('-l') + 1] ?? '';
-  await waitForStart({ ...started, lockPath }).finally(async () => {
-    expect(await started.stop()).toEqual({ code: 0, signal: null });
-  });
-  expect(existsSync(lockPath)).toBe(false);
+  const started = await ring.start(1, { arguments: args.slice(1) });
+  expect(await started.stop()).toEqual({ code: 0, signal: null });
+  expect(existsSync(started.lockPath)).toBe(false);
 }

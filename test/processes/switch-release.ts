@@ -3,77 +3,67 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { buildRelease } from '../released/build-release.ts';
 import { distDirectory } from '../support/requirements.ts';
-import { waitUntil } from '../support/wait-until.ts';
-import type { ChaosMember } from './chaos/chaos-ring.ts';
-import {
-  expectUndisturbed,
-  geoAt,
-  play,
-  tokenAt,
-  untilRenewed,
-  waitForLeader,
-  type Cast,
-} from './chaos/scene.ts';
 import { runOrThrow } from '../support/run-command.ts';
+import type { Ring } from './ring.ts';
+import { play, type ServicePlan, type ServiceRing } from './service-ring.ts';
+import { expectUndisturbed, tokenAt } from './undisturbed.ts';
 
 /** Restarts the member with other programs, on the state that it has stored. */
-export async function switchTo(dist: string, member: ChaosMember): Promise<void> {
-  await member.endDaemon();
-  const { length } = member.log();
-  await member.start(dist);
-  await member.untilServing();
-  expect(member.isRunning(), `${member.name} runs`).toBe(true);
+export async function switchTo(ring: ServiceRing, member: number, programs: string): Promise<void> {
+  await ring.endDaemon(member);
+  ring.setupOf(member).programs = programs;
+  await ring.startDaemon(member);
   // A member that cannot read its journal starts, too, but abstains.
-  expect(member.log().slice(length)).not.toMatch(/"event":"(?:journal-|abstaining)/);
+  expect(ring.member(member).output()).not.toMatch(/"event":"(?:journal-|abstaining)/);
 }
 
-const stop = { takesMs: 1000, timeoutMs: 5000 };
+/** The plan of a ring whose members all begin with these programs. */
+export const ringOf = (programs: string, expireMs: number): ServicePlan => ({
+  hasHosts: true,
+  expireMs,
+  renewalMs: Math.min(4100, expireMs / 2),
+  // The same at both sites, because 0.1.0-second waits for as long as its own stops would take.
+  stops: [{ takesMs: 1000, timeoutMs: 3000 }],
+  prepare: (ring: Ring) => {
+    for (const member of ring.members) ring.setupOf(member).programs = programs;
+  },
+});
 
-/** Old and new members understand each other's reports, and notice that their releases differ. */
-async function untilReleasesDiffer(members: readonly ChaosMember[]): Promise<void> {
-  for (const member of members) {
-    const isNoticed = async (): Promise<boolean> =>
-      (await geoAt(member, 'status', '--output-format', 'json')).includes('"version-differs"');
-    await waitUntil(`version-differs at ${member.name}`, isNoticed, {
-      timeoutMs: 60_000,
-      everyMs: 500,
-    });
-  }
-}
-
-const versionOf = async (dist: string) =>
-  (await runOrThrow(join(dist, 'geo'), ['--version'])).stdout.split(' ')[1];
+const versionOf = async (programs: string) =>
+  (await runOrThrow(join(programs, 'geo'), ['--version'])).stdout.split(' ')[1];
 
 export async function upgradeAndDowngrade(release: string): Promise<void> {
   const released = await buildRelease(release);
   // Directly after a release, both builds have the same number.
   const isNumberNew = (await versionOf(released)) !== (await versionOf(distDirectory));
-  const scene = async (cast: Cast): Promise<void> => {
-    const { ring, holder, other, arbitrator } = cast;
-    let token = await tokenAt(holder);
+  // The lease leaves a daemon time to start on a busy machine before its guard stops the service.
+  await play(ringOf(released, 60_000), async (ring) => {
+    let token = await tokenAt(ring, 1);
     // In this order the holder is once the only new member, and once the only old member.
-    for (const dist of [distDirectory, released]) {
-      for (const member of [holder, arbitrator, other]) {
-        await switchTo(dist, member);
-        await untilRenewed(ring, holder);
-        await waitForLeader(ring, holder.name, [member]);
+    for (const programs of [distDirectory, released]) {
+      for (const member of [1, 3, 2]) {
+        await switchTo(ring, member, programs);
+        await ring.untilRenewed(1, 2);
+        await ring.untilLeader(1, [member]);
         const before = token;
-        token = await tokenAt(holder);
+        token = await tokenAt(ring, 1);
         // 0.1.0-second takes a new token whenever the daemon of the holder starts.
-        if (release === '0.1.0-second' && member === holder && dist === released)
+        if (release === '0.1.0-second' && member === 1 && programs === released)
           expect(token).toBeGreaterThanOrEqual(before);
-        else expect(token, `after the restart of ${member.name}`).toBe(before);
-        if (member === holder && isNumberNew) await untilReleasesDiffer([holder, other]);
+        else expect(token, `after the restart of member ${member}`).toBe(before);
+        if (member === 1 && isNumberNew) await expectReleasesDiffer(ring);
       }
     }
-    await expectUndisturbed(cast);
-  };
-  // The lease leaves a daemon time to start on a busy machine before its guard stops the service.
-  await play(scene, {
-    expireMs: 60_000,
-    renewalMs: 4100,
-    timeoutMs: 1000,
-    stops: [stop, stop],
-    dist: released,
+    await expectUndisturbed(ring);
   });
+}
+
+/** Old and new members understand each other's reports, and notice that their releases differ. */
+async function expectReleasesDiffer(ring: ServiceRing): Promise<void> {
+  for (const site of [1, 2]) {
+    await ring.until(site, '/readiness', (seen) =>
+      JSON.stringify(seen).includes('"version-differs"'),
+    );
+    expect(await ring.say(site, 'status --output-format json')).toContain('"version-differs"');
+  }
 }

@@ -1,82 +1,52 @@
 // Daemons of earlier releases in one ring with the current ones. The resources' ledgers show any overlap.
-import { beforeAll, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { buildRelease } from '../released/build-release.ts';
 import { LAST_RELEASE } from '../released/releases.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
-import { TICKET, type ChaosMember, type ChaosRing } from './chaos/chaos-ring.ts';
-import {
-  geoAt,
-  LIMIT_MS,
-  needs,
-  play,
-  tokenAt,
-  untilRenewed,
-  untilRunning,
-  untilStopped,
-  waitForLeader,
-  type Cast,
-} from './chaos/scene.ts';
-import { switchTo, upgradeAndDowngrade } from './switch-release.ts';
+import { TICKET } from './member-process.ts';
+import { needsOfHosts, play, type ServiceRing } from './service-ring.ts';
+import { ringOf, switchTo, upgradeAndDowngrade } from './switch-release.ts';
+import { tokenAt } from './undisturbed.ts';
 
-// Each test has a ring of its own, and mostly waits for it.
-vi.setConfig({ maxConcurrency: 3, testTimeout: LIMIT_MS });
+const EARLIER = ['0.1.0-second', '0.1.0-third'];
 
-/** The same at both sites, because 0.1.0-second waits for as long as its own stops would take. */
-const stop = { takesMs: 1000, timeoutMs: 3000 };
-const times = { renewalMs: 1250, timeoutMs: 300, stops: [stop, stop] };
-
-async function failOver(ring: ChaosRing, from: ChaosMember, to: ChaosMember): Promise<void> {
-  await ring.lab.network.cutOff(from.name);
-  await untilRunning(ring, to);
+async function failOver(ring: ServiceRing, from: number, to: number): Promise<void> {
+  await ring.lab.network.cutOff(ring.nameOf(from));
+  await ring.untilRunning(to);
   await ring.lab.network.heal();
-  await waitForLeader(ring, to.name, ring.members);
-  await untilRenewed(ring, to);
+  await ring.untilLeader(to);
+  await ring.untilRenewed(to);
 }
 
-async function move(ring: ChaosRing, from: ChaosMember, to: ChaosMember): Promise<void> {
-  await geoAt(from, 'booth', 'ticket', 'move', TICKET, to.host.address);
-  await untilStopped(ring, from);
-  await untilRunning(ring, to);
-  await waitForLeader(ring, to.name, ring.members);
+async function move(ring: ServiceRing, from: number, to: number): Promise<void> {
+  await ring.say(from, 'booth ticket move', TICKET, ring.addressOf(to));
+  await ring.untilStopped(from);
+  await ring.untilRunning(to);
+  await ring.untilLeader(to);
 }
 
-for (const release of ['0.1.0-second', '0.1.0-third', LAST_RELEASE])
-  describeWith(needs, `a ring of ${release}`, () => {
-    let released: string;
-    beforeAll(async () => {
-      released = await buildRelease(release);
-    }, 600_000);
+describeWith(needsOfHosts, 'a ring of release', () => {
+  test.concurrent.each([...EARLIER, LAST_RELEASE])(
+    '%s with one new site fails over and moves in both directions, with an old and then a new arbitrator',
+    async (release) =>
+      play(ringOf(await buildRelease(release), 8000), async (ring) => {
+        const tokens = [await tokenAt(ring, 1)];
+        for (const upgraded of [2, 3]) {
+          await switchTo(ring, upgraded, distDirectory);
+          await ring.untilRenewed(1, 2);
+          for (const handOver of [move, failOver])
+            for (const to of [2, 1]) {
+              await handOver(ring, 3 - to, to);
+              tokens.push(await tokenAt(ring, to));
+            }
+        }
+        expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
+      }),
+  );
 
-    // test/smoke does this with the last release.
-    if (release !== LAST_RELEASE)
-      test.concurrent(
-        'is upgraded one member at a time, and downgraded, while the service runs',
-        () => upgradeAndDowngrade(release),
-      );
-
-    test.concurrent.for(['old', 'new'])(
-      'with one new site and an arbitrator that is %s fails over and moves in both directions',
-      (arbitratorAge) => {
-        const scene = async ({
-          ring,
-          holder: old,
-          other: young,
-          arbitrator,
-        }: Cast): Promise<void> => {
-          for (const member of arbitratorAge === 'new' ? [young, arbitrator] : [young]) {
-            await switchTo(distDirectory, member);
-            await untilRenewed(ring, old);
-          }
-          const tokens = [await tokenAt(old)];
-          for (const handOver of [move, failOver]) {
-            await handOver(ring, old, young);
-            tokens.push(await tokenAt(young));
-            await handOver(ring, young, old);
-            tokens.push(await tokenAt(old));
-          }
-          expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
-        };
-        return play(scene, { ...times, expireMs: 6000, dist: released });
-      },
-    );
-  });
+  // test/smoke does this with the last release.
+  test.concurrent.each(EARLIER)(
+    '%s is upgraded one member at a time, and downgraded, while the service runs',
+    upgradeAndDowngrade,
+  );
+});

@@ -1,12 +1,14 @@
-/** Checks the forecast of `geo simulate ring`, and compares it with a ring of real daemons. */
+/** Checks the forecast of `geo simulate ring`, and compares it and the prediction of a member with real daemons. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { RingForecast } from '../../../core/api/forecast-document.ts';
+import type { Explanation } from '../../../core/ring/view/explanation.ts';
+import { TICKET } from '../../processes/member-process.ts';
+import { play } from '../../processes/service-ring.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { runCommand } from '../../support/run-command.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
-import { startDeadManRing } from '../../processes/dead-man-ring.ts';
 
 describeWith(['linux', 'geobooth-build'], 'the forecast of a ring', () => {
   test('counts the vote of a witness', async () => {
@@ -24,31 +26,26 @@ describeWith(['linux', 'geobooth-build'], 'the forecast of a ring', () => {
     expect(failoverMs?.slowestMs).toBeLessThan(90_000 + 1000 + 10_000);
   });
 
-  test('agrees within 20 % with a failover of real daemons', async () => {
-    const network = '127.0.237';
-    const times = { expireMs: 10_000, acquireAfterMs: 0 };
-    const ring = await startDeadManRing({ name: 'forecast', network, ...times });
-    try {
-      const words = ['simulate', 'ring', '-c', ring.ring.config, '--stop', '0'];
-      const told = await runCommand(
-        join(distDirectory, 'geo'),
-        [...words, '--output-format', 'json'],
-        { timeoutMs: 120_000 },
-      );
-      expect(told, told.stderr).toMatchObject({ code: 0 });
-      const { tickets } = JSON.parse(told.stdout) as RingForecast;
-      const { slowestMs = 0 } = tickets[0]?.now.failoverMs ?? {};
-      // Right after a renewal the lease is longest: that is the slowest of the simulated failovers.
-      await ring.untilRenewed();
-      const sinceMs = Date.now();
-      await ring.killDaemon();
-      await ring.untilRunning(2);
-      // Up to the first start: the forecast leaves out how long agents take on this machine.
-      const tookMs = (ring.ledger(2)[0]?.atMs ?? NaN) - sinceMs;
-      expect(tookMs / slowestMs).toBeGreaterThan(0.8);
-      expect(tookMs / slowestMs).toBeLessThan(1.2);
-    } finally {
-      await ring.close();
-    }
-  });
+  test.each([null, 2000])('agrees with a real failover, with acquire-after %s', (acquireAfterMs) =>
+    play(
+      { expireMs: 8000, timeoutMs: 200, acquireAfterMs, stops: [{ takesMs: 0, timeoutMs: 1000 }] },
+      async (ring) => {
+        const told = await ring.say(1, 'simulate ring --stop 0 --output-format json');
+        const { slowestMs = 0 } =
+          (JSON.parse(told) as RingForecast).tickets[0]?.now.failoverMs ?? {};
+        const isReady = ({ level }: Explanation) => level === 'protected';
+        const { failover } = await ring.until(3, `/tickets/${TICKET}/explain`, isReady);
+        // Right after a renewal the lease is longest: that is the slowest of the simulated failovers.
+        await ring.untilRenewed();
+        const sinceMs = Date.now();
+        await ring.killDaemon();
+        await ring.untilRunning(2);
+        // Up to the first start: the forecast leaves out how long agents take on this machine.
+        const tookMs = (ring.ledger(2)[0]?.atMs ?? NaN) - sinceMs;
+        expect(tookMs / slowestMs).toBeGreaterThan(0.8);
+        expect(tookMs / slowestMs).toBeLessThan(1.2);
+        expect(tookMs).toBeLessThanOrEqual(failover?.withinMs);
+      },
+    ),
+  );
 });

@@ -3,19 +3,19 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { usualFolders } from '../../../core/host/agent-folders.ts';
 import { after, type Instant } from '../../../core/base/instant.ts';
+import { usualFolders } from '../../../core/host/agent-folders.ts';
 import type { LogEvent } from '../../../core/ring/member/ports.ts';
 import type { GuardWord } from '../../../site/embedded/contract.ts';
 import { linkGuard } from '../../../site/guard/link.ts';
 import { guardsServing } from '../../../site/guard/process.ts';
+import { bundleGuard } from '../../site/io/bundle.ts';
+import { clock, linesOf } from '../../site/io/embedded-site.ts';
 import {
   type TemporaryDirectory,
   makeTemporaryDirectory,
 } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { bundleGuard } from '../../site/io/bundle.ts';
-import { clock, linesOf } from '../../site/io/embedded-site.ts';
 
 const TICKETS = 400;
 

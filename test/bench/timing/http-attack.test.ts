@@ -8,14 +8,13 @@ import { connect as connectTls } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { credentialText, readToken } from '../../../core/api/token.ts';
 import { assert } from '../../../core/base/assert.ts';
+import { API_PORT, askHttp, localPlace } from '../../processes/http-client.ts';
+import { ranMsOf, residentMbOf } from '../../processes/process-size.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { heldRings, heldTimes, type HeldRing } from '../../processes/held-ring.ts';
-import { API_PORT, askHttp, localPlace } from '../../processes/http-client.ts';
-import { startFlood, type Flood } from '../../processes/http-flood.ts';
-import { ranMsOf, residentMbOf } from '../../processes/process-size.ts';
+import { startFlood, type Flood } from './http-flood.ts';
+import { startHeldRing, heldTimes, type HeldRing } from './renewals-watch.ts';
 
-const startHeldRing = heldRings();
 const REQUESTS = 10_000;
 const SECRET = 'not-for-logs';
 const requests = ['/ring', '/livez'].map(
@@ -102,10 +101,7 @@ function answerTo(host: string, bytes: string | Buffer): Promise<string> {
 
 describeWith(['linux', 'geobooth-build'], 'hostile clients of the HTTP interface', () => {
   test('do not delay renewals, and cause only limited memory use and logging', async () => {
-    const [held, calm] = await Promise.all([
-      startHeldRing('127.0.191'),
-      startHeldRing('127.0.192'),
-    ]);
+    const [held, calm] = await Promise.all([startHeldRing(), startHeldRing()]);
     const { holder, ring } = held;
     const host = ring.addressOf(1);
     const before = residentMbOf(holder.pid);
@@ -195,5 +191,5 @@ describeWith(['linux', 'geobooth-build'], 'hostile clients of the HTTP interface
     expect(holder.output()).not.toContain(SECRET);
     const refusals = holder.log().filter(({ event }) => event === 'api-refused');
     expect(refusals.length).toBeLessThan(20);
-  }, 180_000);
+  });
 });

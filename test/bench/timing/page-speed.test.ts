@@ -1,12 +1,11 @@
 /** Measures how quickly the web page reacts, and what it costs the member that serves it. */
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWith } from '../../support/requirements.ts';
 import { linkOf, openBrowser, openPage } from '../../processes/browser.ts';
-import { startDeadManRing } from '../../processes/dead-man-ring.ts';
-import { askHttp, localPlace } from '../../processes/http-client.ts';
-import { makeRing } from '../../processes/member-process.ts';
-import { watchRenewals } from '../../processes/renewals-watch.ts';
+import { makeRing } from '../../processes/ring.ts';
+import { startServiceRing } from '../../processes/service-ring.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { scrapeDuring, watchRenewals } from './renewals-watch.ts';
 
 const LONG = { timeout: 60_000 };
 const EXPIRE_MS = 8000;
@@ -21,16 +20,11 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
   test('a failover appears without polling, and eight tabs delay no renewal', async ({
     onTestFinished,
   }) => {
-    const ring = await startDeadManRing({
-      name: 'page-speed',
-      network: '127.0.251',
-      expireMs: EXPIRE_MS,
-      acquireAfterMs: 500,
-    });
+    const ring = await startServiceRing({ expireMs: EXPIRE_MS, acquireAfterMs: 500 });
     onTestFinished(() => ring.close());
-    const successor = ring.daemonOf(2);
+    const successor = ring.member(2);
     const context = await browser.newContext({ ignoreHTTPSErrors: true });
-    const page = await openPage(context, await linkOf(successor.stateDir));
+    const page = await openPage(context, await linkOf(ring, 2));
     await ring.killDaemon(1);
     await page.locator('.ticket .holder', { hasText: successor.address }).waitFor(LONG);
     const shownMs = Date.now();
@@ -39,33 +33,20 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     expect(shownMs - Date.parse(String(won?.['time']))).toBeLessThan(3000);
 
     await Promise.all(Array.from({ length: 7 }, () => openPage(context, page.url())));
-    const scrapes: Promise<{ readonly status: number }>[] = [];
-    const scraping = setInterval(
-      () => scrapes.push(askHttp(localPlace(successor.stateDir), { path: '/metrics' })),
-      1000,
-    );
     const renewals = watchRenewals(successor, { expireMs: EXPIRE_MS, renewalMs: EXPIRE_MS / 2 });
-    await renewals.untilRenewed(2).finally(() => {
-      clearInterval(scraping);
-      renewals.stop();
-    });
-    for (const { status } of await Promise.all(scrapes)) expect(status).toBe(200);
+    const statuses = await scrapeDuring(ring, 2, renewals.untilRenewed(2)).finally(renewals.stop);
+    expect(new Set(statuses)).toEqual(new Set([200]));
     expect(renewals.worstOwnLateMs()).toBeLessThan(500);
     await context.close();
   });
 
   test('500 tickets scroll smoothly', async () => {
     const spare = Array.from({ length: 500 }, (_, index) => `ticket = "spare-${String(index)}"`);
-    const large = await makeRing({
-      name: 'page-500',
-      network: '127.0.236',
-      key: null,
-      ticket: spare,
-    });
+    const large = await makeRing({ key: null, ticket: spare });
     try {
-      const { stateDir } = await large.start(1);
+      await large.start(1);
       const other = await browser.newContext({ ignoreHTTPSErrors: true });
-      const tab = await openPage(other, await linkOf(stateDir));
+      const tab = await openPage(other, await linkOf(large, 1));
       await tab
         .getByText('spare-499')
         .first()

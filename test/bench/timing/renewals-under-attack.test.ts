@@ -5,15 +5,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import type { ClientRequest } from '../../../core/ring/wire/message.ts';
-import { describeWith } from '../../support/requirements.ts';
-import {
-  makeTemporaryDirectory,
-  type TemporaryDirectory,
-} from '../../support/temporary-directory.ts';
-import { waitUntil } from '../../support/wait-until.ts';
-import { heldRings, heldTicket, heldTimes, type HeldRing } from '../../processes/held-ring.ts';
-import { TICKET, type Ring } from '../../processes/member-process.ts';
+import { TICKET } from '../../processes/member-process.ts';
 import { residentMbOf } from '../../processes/process-size.ts';
 import {
   answersIn,
@@ -26,13 +18,19 @@ import {
   requestBytes,
   revokeOf,
 } from '../../processes/raw-client.ts';
+import { isRunning } from '../../support/daemon-process.ts';
+import { describeWith } from '../../support/requirements.ts';
+import {
+  makeTemporaryDirectory,
+  type TemporaryDirectory,
+} from '../../support/temporary-directory.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { startHeldRing, heldTicket, heldTimes, type HeldRing } from './renewals-watch.ts';
 
 /** So many renewals of the holder under attack are looked at. */
 const RENEWALS = 8;
 /** Half a lease is left then. In a ring that is left alone a renewal is milliseconds late. */
 const INTERVAL_MS_MAX = heldTimes.expireMs / 2;
-
-const startHeldRing = heldRings();
 
 const expectUnhurt = ({ holder, renewals }: HeldRing, calm: HeldRing): void => {
   const worstMs = Math.max(...renewals.intervalsMs());
@@ -53,7 +51,7 @@ describeWith(['linux', 'geobooth-build'], 'hostile traffic on the ring ports', (
   const DATAGRAMS_AT_ONCE = 100;
 
   test('a slow-loris attack and a flood do not delay renewals, and legitimate clients get answers', async () => {
-    const [held, calm] = await Promise.all([startHeldRing('127.0.68'), startHeldRing('127.0.69')]);
+    const [held, calm] = await Promise.all([startHeldRing(), startHeldRing()]);
     const { ring } = held;
     const place = { address: ring.addressOf(1), port: ring.port };
     const over = new AbortController();
@@ -89,7 +87,7 @@ describeWith(['linux', 'geobooth-build'], 'hostile traffic on the ring ports', (
         counts.hungUp += 1;
       });
     }
-    const peer = await openPeer('127.0.68.9', 0, ring.port);
+    const peer = await openPeer(`${ring.addressOf(1)}9`, 0, ring.port);
     repeat(async () => {
       const junk = Uint8Array.from({ length: 124 }, (_, at) => (at * 31 + counts.datagrams) % 256);
       const sends = Array.from({ length: DATAGRAMS_AT_ONCE }, () => peer.send(place.address, junk));
@@ -114,7 +112,7 @@ describeWith(['linux', 'geobooth-build'], 'hostile traffic on the ring ports', (
     }
     expectUnhurt(held, calm);
     expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(50);
-  }, 120_000);
+  });
 });
 
 describeWith(['linux', 'geobooth-build'], 'handlers of other tickets', () => {
@@ -136,13 +134,6 @@ describeWith(['linux', 'geobooth-build'], 'handlers of other tickets', () => {
     const file = `${handlerOf(name)}.pids`;
     return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').map(Number) : [];
   };
-  const isRunning = (pid: number): boolean => {
-    try {
-      return !readFileSync(`/proc/${String(pid)}/stat`, 'utf8').includes(') Z ');
-    } catch {
-      return false;
-    }
-  };
 
   test('that hang, fork, flood their output or ignore SIGTERM do not delay renewals or outlive the daemon', async () => {
     folder = await makeTemporaryDirectory('handlers');
@@ -155,10 +146,7 @@ describeWith(['linux', 'geobooth-build'], 'handlers of other tickets', () => {
       ...heldTicket,
       `before-acquire-handler = ${handlerOf(name)}`,
     ]);
-    const [held, calm] = await Promise.all([
-      startHeldRing('127.0.70', tickets),
-      startHeldRing('127.0.61'),
-    ]);
+    const [held, calm] = await Promise.all([startHeldRing(tickets), startHeldRing()]);
     const { ring, holder } = held;
     const residentBefore = residentMbOf(holder.pid);
     const grants = names.map((name) => ask(ring, 1, grantOf(ring, 1, false, name), 60_000));
@@ -171,7 +159,7 @@ describeWith(['linux', 'geobooth-build'], 'handlers of other tickets', () => {
     expect(residentMbOf(holder.pid) - residentBefore).toBeLessThan(64);
 
     // A revoke ends the asking; its client is told at once, and the one that waited as well.
-    const hung = await ask(ring, 1, revokeOfTicket(ring, 'hangs'), 20_000);
+    const hung = await ask(ring, 1, revokeOf(ring, 1, 'hangs'), 20_000);
     expect(finalResult(hung)).not.toBeNull();
     // The deaf one is given its grace.
     holder.signal('SIGTERM');
@@ -179,12 +167,5 @@ describeWith(['linux', 'geobooth-build'], 'handlers of other tickets', () => {
     for (const waiting of grants) await waiting;
     const pids = names.flatMap(pidsOf);
     await waitUntil('all of the handlers to be gone', () => !pids.some(isRunning));
-  }, 120_000);
-});
-
-const revokeOfTicket = (ring: Ring, ticket: string): ClientRequest => ({
-  command: 'revoke-request',
-  from: ring.idOf(1),
-  ticket,
-  options: { isImmediate: false, isWaiting: true, isWaitingForCommit: true },
+  });
 });

@@ -1,212 +1,165 @@
-// What booth has lost tickets to, one by one, with real daemons on real hosts of a lab.
+// The situations in which booth has lost tickets, with real daemons on hosts. Site 1 holds the ticket, and member 3 arbitrates.
 import { expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import type { ChaosMember, ChaosRing } from './chaos-ring.ts';
-import {
-  evidenceOf,
-  LIMIT_MS,
-  needs,
-  PATIENT,
-  play,
-  startsIn,
-  untilRunning,
-  untilStopped,
-  waitForLeader,
-} from './scene.ts';
+import { PATIENT } from '../member-process.ts';
+import { needsOfHosts, play, type ServiceRing } from '../service-ring.ts';
 import { tenuresOf } from './tenure.ts';
 
-/** Room for acks that are late and in time; and no wait for stops, which would hide two holders. */
-const noStop = { takesMs: 0, timeoutMs: 2000 };
-const slow = { expireMs: 6000, timeoutMs: 700, acquireAfterMs: 0, stops: [noStop, noStop] };
+const usual = { hasHosts: true, expireMs: 5000, stops: [{ takesMs: 100, timeoutMs: 2000 }] };
+/** Leaves room for late acks. It does not wait for stops, because that would hide two holders. */
+const slow = {
+  ...usual,
+  expireMs: 6000,
+  timeoutMs: 700,
+  acquireAfterMs: 0,
+  stops: [{ takesMs: 0, timeoutMs: 2000 }],
+};
+const others = ['site2', 'arbitrator1'];
 
-/** The first thing that site1 stored after an instant, once it has stored something. */
-const firstStoredAfter = (ring: ChaosRing, sinceMs: number) =>
+const isStoredGranted = (ring: ServiceRing, site: number) =>
+  ring.evidenceOf(site).stored.at(-1)?.isGranted;
+
+const firstStoredAfter = (ring: ServiceRing, sinceMs: number) =>
   waitUntil(
-    'site1 to store something',
-    async () => (await evidenceOf(ring, 'site1')).stored.find(({ atMs }) => atMs > sinceMs),
-    { ...PATIENT, everyMs: 20 },
+    'site 1 to store something',
+    () => ring.evidenceOf(1).stored.find(({ atMs }) => atMs > sinceMs),
+    { ...PATIENT, everyMs: 10 },
   );
 
-describeWith(needs, 'a ring of real daemons', () => {
-  test.concurrent(
-    'arbitrator restarts while the partition flips',
-    () =>
-      play(async ({ ring, holder, other, arbitrator }) => {
-        const sides = [other, holder, other, holder];
-        const { network } = ring.lab;
-        await network.cut(holder.name, other.name);
-        let reconnect = () => Promise.resolve();
-        for (const near of sides) {
-          const far = near === holder ? other : holder;
-          await arbitrator.killDaemon();
-          await reconnect();
-          reconnect = await network.cut(far.name, arbitrator.name);
-          await arbitrator.start();
-          // It has promised the far side not to vote for this one, and must still know.
-          await waitForLeader(ring, near.name, [near, arbitrator]);
-          // A leader is shown while it still waits for the stops of the far side.
-          await untilRunning(ring, near);
-        }
-        // The first start can come before the grant is stored.
-        await waitUntil(
-          'a tenure for each flip, besides the first',
-          async () => {
-            const tenures = (await ring.evidence()).sites.flatMap(tenuresOf);
-            return tenures.length > sides.length;
-          },
-          PATIENT,
-        );
-        await ring.lab.network.heal();
-        await waitForLeader(ring, 'site1', ring.members);
-      }),
-    LIMIT_MS,
+const expectNoStart = (ring: ServiceRing, sinceMs: number): void =>
+  expect(ring.actions(1, sinceMs).filter((action) => action.startsWith('start'))).toEqual([]);
+
+describeWith(needsOfHosts, 'a ring of real daemons', () => {
+  test.concurrent('arbitrator restarts while the partition flips', () =>
+    play(usual, async (ring) => {
+      const sides = [2, 1, 2, 1];
+      const { network } = ring.lab;
+      await network.cut('site1', 'site2');
+      let reconnect = () => Promise.resolve();
+      for (const near of sides) {
+        await ring.killDaemon(3);
+        await reconnect();
+        reconnect = await network.cut(ring.nameOf(3 - near), 'arbitrator1');
+        await ring.startDaemon(3);
+        // It has promised the far side not to vote for this one, and must still know.
+        await ring.untilLeader(near, [near, 3]);
+        // A leader is shown while it still waits for the stops of the far side.
+        await ring.untilRunning(near);
+      }
+      // The first start can come before the grant is stored.
+      const hasFlipped = () => ring.evidence().sites.flatMap(tenuresOf).length > sides.length;
+      await waitUntil('a tenure for each flip, besides the first', hasFlipped, PATIENT);
+      await network.heal();
+      await ring.untilLeader(1);
+    }),
   );
 
-  test.concurrent(
-    'holder restarted while isolated with the ticket still in its CIB',
-    () =>
-      play(async ({ ring, holder, other, arbitrator }) => {
-        await ring.lab.network.cutOff(holder.name);
-        await holder.killDaemon();
-        await waitForLeader(ring, other.name, [other, arbitrator]);
-        // The guard has done its work, and could not touch the document.
-        await untilStopped(ring, holder);
-        expect((await evidenceOf(ring, 'site1')).stored.at(-1)?.isGranted).toBe(true);
-        const againAtMs = Date.now();
-        await holder.start();
-        expect(await firstStoredAfter(ring, againAtMs)).toMatchObject({ isGranted: false });
-        await waitUntil('it to serve', () => ring.leaderAt(holder), PATIENT);
-        await ring.lab.network.heal();
-        await waitForLeader(ring, other.name, ring.members);
-        expect(startsIn(await evidenceOf(ring, 'site1'), againAtMs)).toBe(0);
-      }),
-    LIMIT_MS,
+  test.concurrent('holder restarted while isolated with the ticket still in its CIB', () =>
+    play(usual, async (ring) => {
+      await ring.lab.network.cutOff('site1');
+      await ring.killDaemon();
+      await ring.untilLeader(2, [2, 3]);
+      // The guard has done its work, and could not touch the document.
+      await ring.untilStopped(1);
+      expect(isStoredGranted(ring, 1)).toBe(true);
+      const againAtMs = Date.now();
+      await ring.startDaemon();
+      expect(await firstStoredAfter(ring, againAtMs)).toMatchObject({ isGranted: false });
+      await ring.lab.network.heal();
+      await ring.untilLeader(2);
+      expectNoStart(ring, againAtMs);
+    }),
   );
 
   test.concurrent.each([
     ['both ways', true, true],
     ['what it says is lost', true, false],
     ['what it should hear is lost', false, true],
-  ])(
-    'reconnect after isolation (%s)',
-    (_how, isSilent, isDeaf) =>
-      play(async ({ ring, holder, other, arbitrator }) => {
-        const others = [other.name, arbitrator.name];
-        if (isSilent) await ring.lab.network.cutOneWay(holder.name, others);
-        if (isDeaf) await ring.lab.network.cutOneWay(others, holder.name);
-        await waitForLeader(ring, other.name, [other, arbitrator]);
-        // It had given the ticket up before, by itself.
-        expect((await evidenceOf(ring, 'site1')).stored.at(-1)?.isGranted).toBe(false);
-        await ring.lab.network.heal();
-        const healedAtMs = Date.now();
-        await waitForLeader(ring, other.name, ring.members);
-        expect(startsIn(await evidenceOf(ring, 'site1'), healedAtMs)).toBe(0);
-      }),
-    LIMIT_MS,
+  ])('reconnect after isolation (%s)', (_how, isSilent, isDeaf) =>
+    play(usual, async (ring) => {
+      if (isSilent) await ring.lab.network.cutOneWay('site1', others);
+      if (isDeaf) await ring.lab.network.cutOneWay(others, 'site1');
+      await ring.untilLeader(2, [2, 3]);
+      // It had given the ticket up before, by itself.
+      expect(isStoredGranted(ring, 1)).toBe(false);
+      await ring.lab.network.heal();
+      const healedAtMs = Date.now();
+      await ring.untilLeader(2);
+      expectNoStart(ring, healedAtMs);
+    }),
   );
 
   test.concurrent(
     'a site that missed the grant after a revoke takes over from a holder that released the ticket and died',
     () =>
-      play(
-        async ({ ring, holder, other, arbitrator }) => {
-          const untilUnheld = (member: ChaosMember) =>
-            waitUntil(
-              `${member.name} to name no holder`,
-              async () => (await ring.leaderAt(member))?.toLowerCase() === 'none',
-              PATIENT,
-            );
-          expect((await ring.ask('revoke', holder.name)).outcome).toBe('done');
-          await untilUnheld(other);
-          await untilStopped(ring, holder);
-          await ring.lab.network.cutOff(other.name);
-          expect((await ring.ask('grant', holder.name)).outcome).toBe('done');
-          await untilRunning(ring, holder);
-          // The release ends the arbitrator's promise, so nothing is left that could expire.
-          await holder.host.writeConfiguration('sick', '');
-          await untilStopped(ring, holder);
-          await untilUnheld(arbitrator);
-          await holder.killDaemon();
-          await ring.lab.network.heal();
-          await waitForLeader(ring, other.name, [other, arbitrator]);
-          await untilRunning(ring, other);
-        },
-        { ...slow, handler: '#!/bin/sh\n[ ! -e /etc/booth/sick ]\n' },
-      ),
-    LIMIT_MS,
-  );
-
-  test.concurrent(
-    'delayed acks',
-    () =>
-      play(async ({ ring, holder, other, arbitrator }) => {
-        const others = [other, arbitrator];
-        const { network } = ring.lab;
-        const names = others.map(({ name }) => name);
-        // Before anything is sent again, but late: a lease counted from them would outlive the promises it rests on.
-        const endDelay = await network.disturb(names, holder.name, {
-          delayMs: [0.8 * slow.timeoutMs, 0.9 * slow.timeoutMs],
-        });
-        const before = (await evidenceOf(ring, holder.name)).stored.length;
-        await waitUntil(
-          'two renewals on late acks',
-          async () => (await evidenceOf(ring, holder.name)).stored.length >= before + 2,
-          PATIENT,
-        );
-        await network.cutOneWay(holder.name, names);
-        await waitForLeader(ring, other.name, others);
-        await endDelay();
-        await network.heal();
-        await waitForLeader(ring, other.name, ring.members);
-        // Most for a lease that has ended, or for the round before.
-        const endLongDelay = await network.disturb([holder.name, arbitrator.name], other.name, {
-          delayMs: [0.3 * slow.expireMs, 1.6 * slow.expireMs],
-        });
-        await waitUntil(
-          'the ticket to be lost',
-          async () => (await evidenceOf(ring, other.name)).stored.at(-1)?.isGranted === false,
-          PATIENT,
-        );
-        await endLongDelay();
-        await waitUntil(
-          'a holder, in the eyes of all',
-          async () => {
-            const shown = await Promise.all(ring.members.map((one) => ring.leaderAt(one)));
-            return new Set(shown).size === 1 && shown[0]?.startsWith('10.') === true;
-          },
-          PATIENT,
-        );
-      }, slow),
-    LIMIT_MS,
-  );
-
-  test.concurrent(
-    'holder resumed after a long stop revokes before anything else',
-    () =>
-      play(async ({ ring, holder, other, arbitrator }) => {
-        // Not with a renewal half written: what is under way when it stops is finished when it goes on.
-        const { length } = (await evidenceOf(ring, 'site1')).stored;
-        await waitUntil(
-          'a renewal to be stored',
-          async () => (await evidenceOf(ring, 'site1')).stored.length > length,
-          { ...PATIENT, everyMs: 10 },
-        );
-        holder.stop();
-        await waitForLeader(ring, other.name, [other, arbitrator]);
-        await untilStopped(ring, holder);
-        expect((await evidenceOf(ring, 'site1')).stored.at(-1)?.isGranted).toBe(true);
-        // These are in its queue by the time it goes on, besides all that the ring has said meanwhile.
-        const queued = Promise.all([ring.leaderAt(holder), ring.ask('grant', holder.name)]);
-        const resumedAtMs = Date.now();
-        holder.resume();
-        expect(await firstStoredAfter(ring, resumedAtMs)).toMatchObject({ isGranted: false });
-        const [leader, grant] = await queued;
-        expect(leader).not.toBe(holder.host.address);
-        expect(grant.outcome).toBe('refused');
-        expect(startsIn(await evidenceOf(ring, 'site1'), resumedAtMs)).toBe(0);
-        await waitForLeader(ring, other.name, ring.members);
+      play({ ...slow, handler: '#!/bin/sh\n[ ! -e /etc/booth/sick ]\n' }, async (ring) => {
+        expect((await ring.operate('revoke', 1)).outcome).toBe('done');
+        await ring.untilLeader(null, [2]);
+        await ring.untilStopped(1);
+        await ring.lab.network.cutOff('site2');
+        expect((await ring.operate('grant', 1)).outcome).toBe('done');
+        await ring.untilRunning(1);
+        // The release ends the arbitrator's promise, so nothing is left that could expire.
+        await ring.lab.host('site1').writeConfiguration('sick', '');
+        await ring.untilStopped(1);
+        await ring.untilLeader(null, [3]);
+        await ring.killDaemon();
+        await ring.lab.network.heal();
+        await ring.untilLeader(2, [2, 3]);
+        await ring.untilRunning(2);
       }),
-    LIMIT_MS,
+  );
+
+  test.concurrent('delayed acks', () =>
+    play(slow, async (ring) => {
+      const { network } = ring.lab;
+      // Before anything is sent again, but late: a lease counted from them would outlive the promises it rests on.
+      const endDelay = await network.disturb(others, 'site1', {
+        delayMs: [0.8 * slow.timeoutMs, 0.9 * slow.timeoutMs],
+      });
+      await ring.untilRenewed(1, 2);
+      await network.cutOneWay('site1', others);
+      await ring.untilLeader(2, [2, 3]);
+      await endDelay();
+      await network.heal();
+      await ring.untilLeader(2);
+      await ring.untilRunning(2);
+      // Most for a lease that has ended, or for the round before.
+      const sinceMs = Date.now();
+      const endLongDelay = await network.disturb(['site1', 'arbitrator1'], 'site2', {
+        delayMs: [0.3 * slow.expireMs, 1.6 * slow.expireMs],
+      });
+      const isLost = () =>
+        ring.evidenceOf(2).stored.some(({ atMs, isGranted }) => atMs > sinceMs && !isGranted);
+      await waitUntil('the ticket to be lost', isLost, PATIENT);
+      await endLongDelay();
+      const isAgreed = async () => {
+        const shown = await Promise.all(ring.members.map((member) => ring.ticketAt(member)));
+        return shown.every(({ leader }) => leader !== null && leader === shown[0].leader);
+      };
+      await waitUntil('a holder, in the eyes of all', isAgreed, PATIENT);
+    }),
+  );
+
+  test.concurrent('holder resumed after a long stop revokes before anything else', () =>
+    play(usual, async (ring) => {
+      // Not with a renewal half written: what is under way when it stops is finished when it goes on.
+      await firstStoredAfter(ring, Date.now());
+      ring.pause();
+      await ring.untilLeader(2, [2, 3]);
+      await ring.untilStopped(1);
+      expect(isStoredGranted(ring, 1)).toBe(true);
+      // These are in its queue by the time it goes on, besides all that the ring has said meanwhile.
+      const queued = Promise.all([ring.ticketAt(1), ring.operate('grant', 1)]);
+      const resumedAtMs = Date.now();
+      ring.resume();
+      expect(await firstStoredAfter(ring, resumedAtMs)).toMatchObject({ isGranted: false });
+      const [{ leader }, grant] = await queued;
+      expect(leader).not.toBe(ring.addressOf(1));
+      expect(grant.outcome).toBe('refused');
+      expectNoStart(ring, resumedAtMs);
+      await ring.untilLeader(2);
+    }),
   );
 });

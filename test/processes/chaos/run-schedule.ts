@@ -1,65 +1,64 @@
 // Runs a schedule: a healthy ring, its first grant, the faults, healing, and then the verdict on the evidence.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../support/wait-until.ts';
-import { startChaosRing, type ChaosRing } from './chaos-ring.ts';
+import { PATIENT, waitForStart } from '../member-process.ts';
+import { namesOf } from '../ring.ts';
+import { makeServiceRing, type ServiceRing } from '../service-ring.ts';
+import { setClockOffset } from '../wall-clock.ts';
 import { findOverlaps, findViolations, type Overlap } from './checker.ts';
 import type { Outage } from './evidence.ts';
 import { describeSchedule, type Fault, type Schedule } from './schedule.ts';
-import { runsOf } from './tenure.ts';
-import { printTimeline } from './timeline.ts';
-
-/** After healing a ticket has a holder within its lease and the wait for stops; this is what the machine may add. */
-const MACHINE_MS = 60_000;
 
 /** The default of `maxtimeskew`. */
 const MAX_TIME_SKEW_SECS = 600;
 
-/** Runs it to the end and returns the excused overlaps. Rejects with the schedule, all violations and the timeline when anything is not as promised. */
+/** Returns the excused overlaps. Rejects with all violations, the command that repeats the run, and the timeline. */
 export const runSchedule = async (schedule: Schedule): Promise<readonly Overlap[]> => {
-  const ring = await startChaosRing(schedule.ring);
+  const ring = await makeServiceRing(schedule.ring);
   const problems: string[] = [];
   const outages: Outage[] = [];
   try {
-    const first = await firstGrant(ring, schedule.firstHolder);
-    if (first !== null) problems.push(first);
+    for (const { fault } of schedule.planned)
+      if (fault.kind === 'clock') setClockOffset(ring, numberOf(ring, fault.member), 0);
+    await ring.startDaemons();
+    await firstGrant(ring, numberOf(ring, schedule.firstHolder));
     await doAll(ring, schedule, outages);
-    await healAll(ring);
-    problems.push(...(await findDeadness(ring)));
+    await untilAllServe(ring);
+    await expectRecovery(ring);
     await waitForStops(ring);
   } catch (error) {
     problems.push(error instanceof Error ? error.message : String(error));
   }
   try {
-    const evidence = { ...(await ring.evidence()), outages };
+    const evidence = { ...ring.evidence(), outages };
     problems.unshift(...findViolations(evidence));
     if (problems.length === 0) return findOverlaps(evidence);
-    const timeline = printTimeline(evidence, ring.members);
-    throw new Error([...problems, describeSchedule(schedule), ...timeline].join('\n'));
+    const faults = schedule.planned.map(({ number }) => number).join();
+    const command = `To repeat it: GEOBOOTH_SEED=${schedule.seed} GEOBOOTH_FAULTS=${faults} npx vitest run --project chaos schedules`;
+    throw new Error([...problems, command, describeSchedule(schedule), ring.timeline()].join('\n'));
   } finally {
-    await ring.dispose();
+    await ring.close();
   }
 };
+
+const numberOf = (ring: ServiceRing, name: string): number => namesOf(ring.plan).indexOf(name) + 1;
 
 /** On a busy machine a ring with timeouts of a tenth of a second may need more than one attempt. */
 const FIRST_GRANTS_MAX = 4;
 
-/** Grants the ticket of a ring that nothing has been done to; returns what went wrong, or null. */
-export const firstGrant = async (ring: ChaosRing, site: string): Promise<string | null> => {
-  let said = '';
-  for (let attempt = 1; attempt <= FIRST_GRANTS_MAX; attempt += 1) {
-    const { outcome, text } = await ring.ask('grant', site);
-    if (outcome === 'done') return null;
-    said = `a healthy ring did not grant: ${outcome}, ${text}`;
+const firstGrant = async (ring: ServiceRing, site: number): Promise<void> => {
+  for (let attempt = 1; ; attempt += 1) {
+    const { outcome, text } = await ring.operate('grant', site);
     // A grant that found no quorum in time may have left the ticket with this site or another one.
-    const holder = await waitForAgreement(ring, true);
-    if (holder.startsWith('10.')) return null;
+    if (outcome === 'done' || (await waitForAgreement(ring, true))) return;
+    if (attempt === FIRST_GRANTS_MAX)
+      throw new Error(`a healthy ring did not grant: ${outcome}, ${text}`);
   }
-  return said;
 };
 
 /** Does everything at its time, and resolves when the last of it is over. */
 const doAll = async (
-  ring: ChaosRing,
+  ring: ServiceRing,
   { planned, untilMs }: Schedule,
   outages: Outage[],
 ): Promise<void> => {
@@ -85,8 +84,8 @@ const directionsBetween = (
 ): readonly Direction[] => senders.flatMap((from) => receivers.map((to) => [from, to] as const));
 
 /** The directions in which messages may be lost, late or refused while the fault lasts. */
-const silencedBy = ({ members, plan }: ChaosRing, fault: Fault): readonly Direction[] => {
-  const all = members.map(({ name }) => name);
+const silencedBy = ({ plan }: ServiceRing, fault: Fault): readonly Direction[] => {
+  const all = namesOf(plan);
   const around = (member: string): readonly Direction[] => [
     ...directionsBetween([member], all),
     ...directionsBetween(all, [member]),
@@ -96,7 +95,7 @@ const silencedBy = ({ members, plan }: ChaosRing, fault: Fault): readonly Direct
     case 'pause':
       return around(fault.member);
     case 'clock':
-      return plan.hasKey && Math.abs(fault.offsetSecs) > MAX_TIME_SKEW_SECS
+      return plan.key !== null && Math.abs(fault.offsetSecs) > MAX_TIME_SKEW_SECS
         ? around(fault.member)
         : [];
     case 'cut':
@@ -114,58 +113,57 @@ const silencedBy = ({ members, plan }: ChaosRing, fault: Fault): readonly Direct
   }
 };
 
-const doFault = async (ring: ChaosRing, fault: Fault, end: AbortSignal): Promise<void> => {
+const doFault = async (ring: ServiceRing, fault: Fault, end: AbortSignal): Promise<void> => {
   const lasting = (): Promise<unknown> =>
     sleep(fault.forMs, undefined, { signal: end }).catch(() => undefined);
+  const { network } = ring.lab;
+  const member = 'member' in fault ? numberOf(ring, fault.member) : 0;
   switch (fault.kind) {
-    case 'kill':
-      await ring.member(fault.member).killDaemon();
+    case 'kill': {
+      await ring.killDaemon(member);
       await lasting();
-      await ring.member(fault.member).start();
-      return ring.member(fault.member).untilServing();
+      await ring.launchDaemon(member);
+      // Another fault may kill this daemon before it serves.
+      const { output, end: ending } = ring.member(member);
+      const isOver = () => ending() !== undefined || output().includes('"event":"started"');
+      return void (await waitUntil(`${fault.member} to serve`, isOver, PATIENT));
+    }
     case 'pause':
-      ring.member(fault.member).stop();
+      ring.pause(member);
       await lasting();
-      return ring.member(fault.member).resume();
+      return ring.resume(member);
     case 'cut': {
-      const { network } = ring.lab;
-      const repair = await (fault.isBothWays
-        ? network.cut(fault.from, fault.to)
-        : network.cutOneWay(fault.from, fault.to));
-      await lasting();
-      return repair();
+      const repair = await network[fault.isBothWays ? 'cut' : 'cutOneWay'](fault.from, fault.to);
+      return lasting().then(repair);
     }
     case 'weather': {
-      const all = ring.members.map(({ name }) => name);
-      const repair = await ring.lab.network.disturb(all, all, fault.conditions);
-      await lasting();
-      return repair();
+      const repair = await network.disturb(
+        namesOf(ring.plan),
+        namesOf(ring.plan),
+        fault.conditions,
+      );
+      return lasting().then(repair);
     }
     case 'clock':
-      await ring.member(fault.member).setClockOffset(fault.offsetSecs);
+      setClockOffset(ring, member, fault.offsetSecs);
       await lasting();
-      return ring.member(fault.member).setClockOffset(0);
+      return setClockOffset(ring, member, 0);
     case 'grant':
     case 'revoke':
-      await ring.ask(fault.kind, fault.site, { limitMs: fault.forMs });
+      await ring.operate(fault.kind, numberOf(ring, fault.site), { limitMs: fault.forMs });
   }
 };
 
-const healAll = async (ring: ChaosRing): Promise<void> => {
-  await ring.lab.network.heal();
-  for (const member of ring.members) {
-    member.resume();
-    await member.setClockOffset(0);
-    await member.start();
-  }
-};
+/** Each fault has ended itself. A daemon that has ended without a fault is a failure. */
+const untilAllServe = (ring: ServiceRing): Promise<unknown> =>
+  Promise.all(ring.members.map((member) => waitForStart(ring.member(member))));
 
 /**
  * A healed ring agrees on a holder, or that there is none, and stays so; a ticket that no operator may have revoked
  * has one; and one that has none is granted when an operator asks.
  */
-const findDeadness = async (ring: ChaosRing): Promise<readonly string[]> => {
-  const { requests } = await ring.evidence();
+const expectRecovery = async (ring: ServiceRing): Promise<void> => {
+  const { requests } = ring.evidence();
   // Requests that nobody was told the end of may still come into effect, in either direction.
   const lastDone = requests.findLast(({ outcome }) => outcome === 'done');
   const mayBeRevoked = requests.some(
@@ -174,39 +172,32 @@ const findDeadness = async (ring: ChaosRing): Promise<readonly string[]> => {
       outcome !== 'refused' &&
       endedAtMs >= (lastDone?.verb === 'grant' ? lastDone.beganAtMs : 0),
   );
-  const agreed = await waitForAgreement(ring, mayBeRevoked);
-  if (agreed.startsWith('10.')) return [];
-  const [site] = ring.sites;
-  if (site === undefined) return [];
-  const { outcome, text } = await ring.ask('grant', site.name, { limitMs: MACHINE_MS });
-  if (outcome !== 'done') return [`a healed ring did not grant: ${outcome}, ${text}`];
+  if (await waitForAgreement(ring, mayBeRevoked)) return;
+  const { outcome, text } = await ring.operate('grant', 1);
+  if (outcome !== 'done') throw new Error(`a healed ring did not grant: ${outcome}, ${text}`);
   await waitForAgreement(ring, false);
-  return [];
 };
 
 /** Only the end of a stop shows whether it kept to its timeout, and so whether an exception covers its overlap. */
-const waitForStops = (ring: ChaosRing): Promise<unknown> =>
+const waitForStops = (ring: ServiceRing): Promise<unknown> =>
   waitUntil(
     'resources to run at one site at most',
-    async () => {
-      const { sites } = await ring.evidence();
-      return sites.filter((site) => runsOf(site).some(({ toMs }) => toMs === Infinity)).length <= 1;
-    },
-    { timeoutMs: MACHINE_MS, everyMs: 400 },
+    () =>
+      ring.members.slice(0, ring.plan.sites).filter((site) => !ring.isStoppedAt(site)).length <= 1,
+    PATIENT,
   );
 
-const waitForAgreement = (ring: ChaosRing, mayBeNowhere: boolean): Promise<string> =>
-  waitUntil(
+/** Returns whether the ticket has a holder. */
+const waitForAgreement = async (ring: ServiceRing, mayBeNowhere: boolean): Promise<boolean> => {
+  const { leader } = await waitUntil(
     mayBeNowhere ? 'all members to agree' : 'a holder, in the eyes of all members',
     async () => {
-      // Most looks come too early: one client tells so, where one at each member would take half of the processor.
-      const [one, ...others] = ring.members;
-      const first = one === undefined ? null : await ring.leaderAt(one);
-      const isHeld = first?.startsWith('10.') === true;
-      if (first === null || (!isHeld && !mayBeNowhere)) throw new Error(String(first));
-      const shown = await Promise.all(others.map((other) => ring.leaderAt(other)));
-      if (shown.every((other) => other?.toLowerCase() === first.toLowerCase())) return first;
-      throw new Error([first, ...shown].join(', '));
+      const shown = await Promise.all(ring.members.map((member) => ring.ticketAt(member)));
+      const leaders = shown.map((ticket) => ticket.leader);
+      if (new Set(leaders).size === 1 && (mayBeNowhere || leaders[0] !== null)) return shown[0];
+      throw new Error(JSON.stringify(leaders));
     },
-    { timeoutMs: MACHINE_MS, everyMs: 400 },
+    { timeoutMs: 60_000, everyMs: 400 },
   );
+  return leader !== null;
+};

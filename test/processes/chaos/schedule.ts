@@ -2,7 +2,8 @@
 // the processes of a run interleave is up to the machine; the schedule and the draws of each link are not.
 import { seededRandom, type Random } from '../../../core/base/random.ts';
 import type { LinkConditions } from '../../lab/line.ts';
-import type { RingPlan, StopPlan } from './chaos-ring.ts';
+import { KEY, namesOf } from '../ring.ts';
+import type { ServicePlan, StopPlan } from '../service-ring.ts';
 
 /** One thing that is done; what lasts ends after `forMs`, what is restarted comes back then. */
 export type Fault =
@@ -30,6 +31,8 @@ export type Fault =
 
 /** A fault and when it begins, counted from the first grant. */
 export interface Planned {
+  /** From 1. It stays the same if other faults are left out. */
+  readonly number: number;
   readonly atMs: number;
   readonly fault: Fault;
 }
@@ -37,15 +40,12 @@ export interface Planned {
 /** A ring, where it is granted first, and what then happens. */
 export interface Schedule {
   readonly seed: number;
-  readonly ring: RingPlan;
+  readonly ring: ServicePlan;
   readonly firstHolder: string;
   readonly planned: readonly Planned[];
   /** When everything is healed. */
   readonly untilMs: number;
 }
-
-/** How many members the rings of the schedules have. */
-export type RingSize = 3 | 5;
 
 const FAULTY_MS = 9000;
 /** The slowest stops take longer than the timeouts of the quickest, so a successor must not wait for its own stop time. */
@@ -58,48 +58,49 @@ const kinds = ['kill', 'pause', 'cut', 'weather', 'clock', 'operator'] as const;
 type Kind = (typeof kinds)[number];
 
 /** The schedule of a seed. */
-export const drawSchedule = (seed: number, size: RingSize): Schedule => {
+export const drawSchedule = (seed: number): Schedule => {
   const random = seededRandom(seed);
   // Which faults exist at all differs from run to run: some only show without the others.
   const enabled = kinds.filter(() => random.next() < 0.6);
   const chosen: readonly Kind[] = enabled.length > 0 ? enabled : ['cut'];
-  const ring = drawRing(seed, size, random, chosen.includes('clock'));
-  const names = memberNames(ring);
+  const ring = drawRing(seed, random);
+  const names = namesOf(ring);
   const planned: Planned[] = [];
   for (let atMs = between(random, 0, 1000); atMs < FAULTY_MS;) {
     const fault = drawFault(random, oneOf(random, chosen), names, ring.expireMs);
-    planned.push({ atMs: Math.round(atMs), fault });
+    planned.push({ number: planned.length + 1, atMs: Math.round(atMs), fault });
     atMs += between(random, 100, 1800);
   }
   const firstHolder = oneOf(random, names.filter(isSite));
   return { seed, ring, firstHolder, planned, untilMs: FAULTY_MS };
 };
 
-/** The members of a ring, sites first. */
-export const memberNames = ({ siteCount, arbitratorCount }: RingPlan): readonly string[] => [
-  ...Array.from({ length: siteCount }, (_, index) => `site${String(index + 1)}`),
-  ...Array.from({ length: arbitratorCount }, (_, index) => `arbitrator${String(index + 1)}`),
-];
+/** Keeps only the faults with the numbers in a list such as `2,5,6`. An empty list keeps all. */
+export function withFaults(schedule: Schedule, list: string): Schedule {
+  if (list === '') return schedule;
+  const numbers = list.split(',').map(Number);
+  const planned = schedule.planned.filter(({ number }) => numbers.includes(number));
+  if (planned.length === new Set(numbers).size) return { ...schedule, planned };
+  throw new Error(
+    `GEOBOOTH_FAULTS must list numbers from 1 to ${schedule.planned.length}, separated by commas, not "${list}"`,
+  );
+}
 
 const isSite = (name: string): boolean => name.startsWith('site');
 
-const drawRing = (
-  seed: number,
-  size: RingSize,
-  random: Random,
-  hasSteppedClocks: boolean,
-): RingPlan => {
+const drawRing = (seed: number, random: Random): ServicePlan => {
+  const size = seed % 5 < 3 ? 3 : 5;
   const arbitratorCount = size === 3 ? oneOf(random, [0, 1, 1, 1]) : oneOf(random, [1, 2, 2, 3]);
   return {
     seed,
-    siteCount: size - arbitratorCount,
-    arbitratorCount,
+    hasHosts: true,
+    sites: size - arbitratorCount,
+    arbitrators: arbitratorCount,
     expireMs: oneOf(random, [2000, 2500, 3000]),
     timeoutMs: oneOf(random, [120, 200]),
     acquireAfterMs: oneOf(random, [null, null, null, 0, 500, 1000]),
     stops: Array.from({ length: size - arbitratorCount }, () => oneOf(random, STOPS)),
-    hasKey: random.next() < 0.75,
-    hasSteppedClocks,
+    key: random.next() < 0.75 ? KEY : null,
   };
 };
 
@@ -179,17 +180,23 @@ const oneOf = <T>(random: Random, choices: readonly T[]): T => {
   return chosen;
 };
 
-/** One line a fault, for people. */
+/** The ring, and a numbered line for each fault. */
 export const describeSchedule = ({ seed, ring, firstHolder, planned }: Schedule): string =>
   [
-    `seed ${String(seed)}: ${String(ring.siteCount)} sites, ${String(ring.arbitratorCount)} arbitrators, expire ${String(ring.expireMs)} ms, timeout ${String(ring.timeoutMs)} ms, acquire-after ${ring.acquireAfterMs === null ? 'not set' : `${String(ring.acquireAfterMs)} ms`}, stops ${ring.stops.map(({ takesMs }) => takesMs).join('/')} ms, ${ring.hasKey ? 'with' : 'without'} key, first at ${firstHolder}`,
+    [
+      `seed ${seed}: ${ring.sites} sites, ${ring.arbitrators} arbitrators`,
+      `expire ${ring.expireMs} ms, timeout ${ring.timeoutMs} ms`,
+      `acquire-after ${ring.acquireAfterMs === null ? 'not set' : `${ring.acquireAfterMs} ms`}`,
+      `stops ${ring.stops?.map(({ takesMs }) => takesMs).join('/')} ms`,
+      `${ring.key === null ? 'without' : 'with'} key, first at ${firstHolder}`,
+    ].join(', '),
     ...planned.map(
-      ({ atMs, fault }) => `  ${String(atMs).padStart(5)} ms  ${describeFault(fault)}`,
+      ({ number, atMs, fault }) => `fault ${number}: at ${atMs} ms, ${describeFault(fault)}`,
     ),
   ].join('\n');
 
 /** A fault in words. */
-export const describeFault = (fault: Fault): string => {
+const describeFault = (fault: Fault): string => {
   const lasting = `for ${String(fault.forMs)} ms`;
   switch (fault.kind) {
     case 'kill':

@@ -33,7 +33,10 @@ export interface ResourceRun {
 }
 
 /** Runs of each resource of the site; the resource of a run without end still ran. */
-export const runsOf = ({ site, ledger }: SiteEvidence): readonly ResourceRun[] => {
+export const runsOf = ({
+  site,
+  ledger,
+}: Pick<SiteEvidence, 'site' | 'ledger'>): readonly ResourceRun[] => {
   const runs: ResourceRun[] = [];
   const since = new Map<string, number>();
   for (const { atMs, action, edge, resource } of ledger) {

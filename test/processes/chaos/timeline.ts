@@ -1,5 +1,5 @@
 // What happened, in order, for people who look into a failure.
-import type { ChaosMember } from './chaos-ring.ts';
+import type { Daemon } from '../../support/ring-daemon.ts';
 import { clockText } from './span-text.ts';
 import type { Evidence } from './evidence.ts';
 
@@ -11,7 +11,7 @@ interface Entry {
 /** One line an event: what was done, what was stored, what agents did, and what daemons logged. */
 export const printTimeline = (
   evidence: Pick<Evidence, 'sites' | 'requests'>,
-  members: readonly Pick<ChaosMember, 'name' | 'log'>[],
+  daemons: readonly Daemon[],
 ): readonly string[] => {
   const seen = evidence.sites.flatMap(({ site, stored, life, ledger }): readonly Entry[] => [
     ...stored.map(({ atMs, text }) => ({ atMs, text: `${site}: stored ${text}` })),
@@ -25,18 +25,16 @@ export const printTimeline = (
     { atMs: beganAtMs, text: `operator: ${verb} ${site}` },
     { atMs: endedAtMs, text: `operator: ${verb} ${site} ended: ${outcome}, ${text}` },
   ]);
-  const logged = members.flatMap(({ name, log }) => logEntries(name, log()));
+  // The clock of a daemon may have been stepped.
+  const logged = daemons.flatMap(({ name, log }) =>
+    log()
+      .filter(({ message }) => message !== undefined)
+      .map(({ time, message }) => ({
+        atMs: Date.parse(String(time)),
+        text: `${name} says: ${message}`,
+      })),
+  );
   return [...seen, ...asked, ...logged]
     .toSorted((a, b) => a.atMs - b.atMs)
     .map(({ atMs, text }) => `${clockText(atMs)} ${text}`);
 };
-
-/** Their own clock, which may have been stepped. */
-const logEntries = (name: string, log: string): readonly Entry[] =>
-  log.split('\n').flatMap((line) => {
-    const [, time] = /"time":"([^"]*)"/.exec(line) ?? [];
-    const [, message] = /"message":"((?:[^"\\]|\\.)*)"/.exec(line) ?? [];
-    return time === undefined || message === undefined
-      ? []
-      : [{ atMs: Date.parse(time), text: `${name} says: ${message}` }];
-  });

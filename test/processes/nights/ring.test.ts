@@ -1,16 +1,16 @@
 /** Nights in which members lose each other: what each says of the others, and of itself. */
-import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWith, distDirectory } from '../../support/requirements.ts';
-import { runCommand } from '../../support/run-command.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { PATIENT, TICKET, type MemberProcess } from '../member-process.ts';
+import { grantAt } from '../raw-client.ts';
+import { makeRing, type Ring } from '../ring.ts';
 import { shortLease } from './short-lease.ts';
 import { askSurfaces, expectTold, untilVerdict } from './surfaces.ts';
-import { hasMemory, makeRing, TICKET, type MemberProcess, type Ring } from '../member-process.ts';
-import { ask, finalResult, grantOf } from '../raw-client.ts';
-import { waitUntil } from '../../support/wait-until.ts';
 
 describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
   let ring: Ring;
@@ -19,24 +19,14 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
   const posted: string[] = [];
   const member = (index: number): MemberProcess => ring.member(index);
   const place = (name: string): string => join(ring.folder, name);
-  const historyOf = async (index: number): Promise<string> => {
-    const words = ['booth', 'history', '--state-dir', member(index).stateDir];
-    return (await runCommand(join(distDirectory, 'geo'), words)).stdout;
-  };
+  const historyOf = (index: number): Promise<string> => ring.say(index, 'booth history');
 
   const geo = (member: number, ...words: readonly string[]) => ring.geo(member, ...words);
 
   beforeAll(async () => {
-    ring = await makeRing({
-      sites: 3,
-      name: 'nights-ring',
-      network: '127.0.231',
-      key: 'a shared secret of the ring',
-      ticket: shortLease,
-    });
+    ring = await makeRing({ sites: 3, network: '127.0.231', ticket: shortLease, embedded: [2] });
     const agent = `#!/bin/sh\necho "$CRM_alert_kind $CRM_alert_node $CRM_alert_task" >> '${place('told')}'\n`;
-    writeFileSync(place('tell'), agent);
-    chmodSync(place('tell'), 0o755);
+    writeFileSync(place('tell'), agent, { mode: 0o755 });
     webhook = createServer((request, response) => {
       let body = '';
       request.on('data', (chunk: Buffer) => (body += chunk.toString()));
@@ -48,21 +38,13 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
     });
     await new Promise<void>((resolve) => webhook.listen(0, '127.0.0.1', resolve));
     const url = `http://127.0.0.1:${String((webhook.address() as AddressInfo).port)}/`;
-    const tellers = `event-agent = ${place('tell')}\nwebhook = ${url}\n`;
-    writeFileSync(place('ring.local.conf'), tellers);
-    const members = await Promise.all([
-      ring.start(1),
-      ring.start(2, { arguments: ['--cluster', 'embedded'] }),
-      ring.start(3),
-      ring.start(4),
-    ]);
-    await Promise.all(members.map(hasMemory));
-    const resource = ['web', 'ocf:geobooth:dummy'];
-    expect(await geo(2, 'resource', 'create', ...resource)).toMatchObject({ code: 0 });
-    const tie = ['constraint', 'ticket', 'add', TICKET, 'web', 'loss-policy=stop'];
-    expect(await geo(2, ...tie)).toMatchObject({ code: 0 });
-    expect(await geo(2, 'node', 'standby')).toMatchObject({ code: 0 });
-  }, 60_000);
+    for (const one of ring.members)
+      ring.addLocal(one, `event-agent = ${place('tell')}`, `webhook = ${url}`);
+    await ring.startAll();
+    await ring.say(2, 'resource create web ocf:geobooth:dummy');
+    await ring.say(2, `constraint ticket add ${TICKET} web loss-policy=stop`);
+    await ring.say(2, 'node standby');
+  });
   afterAll(async () => {
     await ring.close();
     await new Promise((resolve) => webhook.close(resolve));
@@ -70,7 +52,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
 
   test('a dead arbitrator of an idle ring is an event, and its return another one', async () => {
     await member(4).kill();
-    const lost = await member(1).waitForEvent('member-lost', { timeoutMs: 30_000 });
+    const lost = await member(1).waitForEvent('member-lost', PATIENT);
     expect(lost.message).toMatch(
       /^127\.0\.231\.4 has not answered this host since \S+ \S+; the loss of 1 more member stops all tickets$/,
     );
@@ -82,7 +64,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
       history: 'it was asked for the ticket only',
     });
     await ring.start(4);
-    await member(1).waitForEvent('member-back', { timeoutMs: 30_000 });
+    await member(1).waitForEvent('member-back', PATIENT);
     await waitUntil('the program to be told', () => {
       const told = existsSync(place('told')) ? readFileSync(place('told'), 'utf8') : '';
       return told.includes('node 127.0.231.4 member-lost\n') && told.includes('member-back\n');
@@ -98,14 +80,13 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
 
   test('a stopped daemon is named by every command that asks it', async () => {
     const { pid, signal } = member(3);
-    const grant = ['grant', '-c', ring.config, '-s', ring.addressOf(3), TICKET];
     signal('SIGSTOP');
     try {
       const cause = new RegExp(
         `\\(SIGSTOP, process ${String(pid)}\\)|process ${String(pid)} is stopped`,
       );
       expectTold(await askSurfaces(ring, 3), cause, { history: 'it is read from files' });
-      const said = await runCommand(join(distDirectory, 'booth'), grant);
+      const said = await ring.booth(3, `grant ${TICKET}`);
       expect(said.stdout + said.stderr).toMatch(cause);
     } finally {
       signal('SIGCONT');
@@ -113,12 +94,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
   });
 
   test('a site in standby leaves a lost ticket to one that can run something', async () => {
-    // On a busy machine the votes of such a short lease may come too late.
-    await waitUntil(
-      'the grant',
-      async () => finalResult(await ask(ring, 1, grantOf(ring, 1), 20_000)) === 'success',
-      { timeoutMs: 30_000 },
-    );
+    await grantAt(ring, 1);
     await member(1).kill();
     const leader = await waitUntil(
       'another site to have the ticket',
@@ -128,7 +104,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
           .findLast(({ event, leader }) => event === 'state' && String(leader).startsWith('127'));
         return taken?.['leader'] === ring.addressOf(1) ? null : taken?.['leader'];
       },
-      { timeoutMs: 30_000 },
+      PATIENT,
     );
     expect(leader).toBe(ring.addressOf(3));
     await untilVerdict(ring, 2, /^held by 127\.0\.231\.3/);
@@ -141,9 +117,9 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
   test('a host that loses its quorum tells that, and again when it is back', async () => {
     // Site 1 is dead already.
     await member(4).kill();
-    await member(2).waitForEvent('quorum-lost', { timeoutMs: 30_000 });
+    await member(2).waitForEvent('quorum-lost', PATIENT);
     await ring.start(4);
-    await member(2).waitForEvent('quorum-back', { timeoutMs: 30_000 });
+    await member(2).waitForEvent('quorum-back', PATIENT);
     const events = ['quorum-lost', 'quorum-back'];
     await waitUntil('the program and the webhook to be told', () => {
       const told = readFileSync(place('told'), 'utf8');

@@ -2,17 +2,14 @@
  * Asks every surface of a member about one ticket, so that tests can compare the answers: an operator believes
  * whichever is read first.
  */
-import { join } from 'node:path';
 import { expect } from 'vitest';
-import { addressNamed, type MemberNames } from '../../../core/ring/view/member-names.ts';
 import type { TicketVerdict } from '../../../core/cli/geo/ring-queries/shown-status.ts';
-import { stepText } from '../../../core/ring/view/headline-without-daemon.ts';
 import type { Explanation, Readiness } from '../../../core/ring/view/explanation.ts';
-import { distDirectory } from '../../support/requirements.ts';
-import { runCommand } from '../../support/run-command.ts';
-import { waitUntil } from '../../support/wait-until.ts';
-import { askHttp, localPlace } from '../http-client.ts';
-import { TICKET, type Ring } from '../member-process.ts';
+import { stepText } from '../../../core/ring/view/headline-without-daemon.ts';
+import { addressNamed, type MemberNames } from '../../../core/ring/view/member-names.ts';
+import type { CommandOutcome } from '../../support/run-command.ts';
+import { TICKET } from '../member-process.ts';
+import type { Ring } from '../ring.ts';
 
 export interface Answer {
   readonly code: number | null;
@@ -38,52 +35,27 @@ export interface Surfaces {
   readonly list: Answer;
 }
 
-/** A host with a member of the ring, and how a command is run there. */
-export interface Place {
-  readonly config: string;
-  readonly stateDir: string;
-  readonly address: string;
-  readonly run: (program: string, words: readonly string[]) => Promise<Said>;
-}
-
-interface Said {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-/** `member`: its number in the ring, from 1. */
-export function askSurfaces(ring: Ring, member: number, ticket = TICKET): Promise<Surfaces> {
-  const { config } = ring;
-  const address = ring.addressOf(member);
-  const run = (program: string, words: readonly string[]) =>
-    runCommand(program, words, { timeoutMs: 60_000 });
-  return askSurfacesAt({ config, stateDir: ring.stateDirOf(member), address, run }, ticket);
-}
-
 /** Not all surfaces at once: on a busy machine the daemon would not answer in time. */
-export async function askSurfacesAt(place: Place, ticket = TICKET): Promise<Surfaces> {
-  const { config, stateDir, address } = place;
-  const run = async (program: string, words: readonly string[]): Promise<Outcome> => {
-    const { code, stdout, stderr } = await place.run(join(distDirectory, program), words);
-    return { code, stdout, text: `${stdout}${stderr}` };
-  };
-  const geo = (...words: readonly string[]) =>
-    run('geo', [...words, '-c', config, '--state-dir', stateDir]);
-  const self = ['--self', address];
+export async function askSurfaces(ring: Ring, member: number, ticket = TICKET): Promise<Surfaces> {
+  const outcomeOf = ({ code, stdout, stderr }: CommandOutcome): Outcome => ({
+    code,
+    stdout,
+    text: `${stdout}${stderr}`,
+  });
+  const geo = (...words: readonly string[]) => ring.geo(member, ...words).then(outcomeOf);
   const json = ['--output-format', 'json'];
   const explain = ['booth', 'ticket', 'explain', ticket];
   const [status, statusJson, explained, explainedJson] = await Promise.all([
-    geo('status', ...self),
-    geo('status', ...self, ...json),
+    geo('status'),
+    geo('status', ...json),
     geo(...explain),
     geo(...explain, ...json),
   ]);
   const [doctor, move, history, list] = await Promise.all([
-    geo('doctor', ...self),
+    geo('doctor'),
     geo('booth', 'ticket', 'move', ticket, '--dry-run'),
     geo('booth', 'history', ticket, '--full').then(lastEventOfTicket),
-    run('booth', ['list', '-c', config, '-s', address]),
+    ring.booth(member, 'list').then(outcomeOf),
   ]);
   const names = parsed<StatusDocument>(statusJson.stdout)?.readiness?.memberNames ?? {};
   const readText = (outcome: Outcome, line: RegExp) => readNamedText(names, outcome, line);
@@ -118,17 +90,9 @@ export function expectTold(surfaces: Surfaces, cause: RegExp, silent: Silent = {
 }
 
 /** Waits, without a program, until a member's verdict on the ticket is as expected; then its surfaces can be asked. */
-export const untilVerdict = (ring: Ring, member: number, expected: RegExp): Promise<string> =>
-  waitUntil(
-    `${ring.addressOf(member)} to say ${String(expected)}`,
-    async () => {
-      const place = localPlace(ring.stateDirOf(member));
-      const { text } = await askHttp(place, { path: `/tickets/${TICKET}/explain` });
-      const said = parsed<Explanation>(text)?.verdict?.text ?? text;
-      if (expected.test(said)) return said;
-      throw new Error(said);
-    },
-    { timeoutMs: 60_000, everyMs: 100 },
+export const untilVerdict = (ring: Ring, member: number, expected: RegExp) =>
+  ring.until<Explanation>(member, `/tickets/${TICKET}/explain`, ({ verdict }) =>
+    expected.test(verdict?.text ?? ''),
   );
 
 type Outcome = Pick<Answer, 'code' | 'text'> & { readonly stdout: string };

@@ -2,12 +2,10 @@
  * Bad nights of a service. Every surface has to say what became of it, and what it suggests to type has to help.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
-import { waitUntil } from '../../support/wait-until.ts';
-import { startDeadManRing, type DeadManRing } from '../dead-man-ring.ts';
 import { TICKET } from '../member-process.ts';
+import { startServiceRing, type ServiceRing } from '../service-ring.ts';
 import { askSurfaces, expectTold, untilVerdict } from './surfaces.ts';
 
 /** The program is missing, which only the shell says: the agent just ends with "not configured". */
@@ -25,25 +23,20 @@ const silent = {
 };
 
 describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
-  let dead: DeadManRing;
-  const address = (member: number): string => dead.ring.addressOf(member);
+  let ring: ServiceRing;
+  const address = (member: number): string => ring.addressOf(member);
 
   beforeAll(async () => {
-    dead = await startDeadManRing({
-      name: 'verdict',
-      network: '127.0.221',
-      expireMs: 12_000,
-      acquireAfterMs: 1000,
-    });
-  }, 60_000);
-  afterAll(() => dead.close());
+    ring = await startServiceRing({ network: '127.0.221', expireMs: 16_000, acquireAfterMs: 1000 });
+  });
+  afterAll(() => ring.close());
 
-  const geo = (member: number, ...words: readonly string[]) => dead.ring.geo(member, ...words);
+  const geo = (member: number, ...words: readonly string[]) => ring.geo(member, ...words);
 
   test('all is well: every surface names the same holder and the next site', async () => {
     const expected = /up at 127\.0\.221\.1 for \d.*; next: 127\.0\.221\.2 \(ready\)$/;
-    await untilVerdict(dead.ring, 3, expected);
-    const { list, history, move, ...told } = await askSurfaces(dead.ring, 3);
+    await untilVerdict(ring, 3, expected);
+    const { list, history, move, ...told } = await askSurfaces(ring, 3);
     for (const { holder, text } of [list, history, move, ...Object.values(told)]) {
       expect(holder, text).toBe(address(1));
     }
@@ -55,16 +48,14 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
   });
 
   test('the daemon of the holder is dead: when the service stops there, and that it has', async () => {
-    await dead.untilRenewed();
-    await dead.killDaemon();
-    const { stdout } = await geo(1, 'status', '--self', address(1));
+    await ring.untilRenewed();
+    await ring.killDaemon();
+    const { stdout } = await geo(1, 'status');
     expect(stdout).toMatch(/^t {2}still runs here until \d\d:\d\d:\d\d \(first, second\)/);
     expect(stdout).toContain(`on ${address(1)}: geo booth start -c`);
-    await dead.untilStopped(1);
-    const surfaces = await waitUntil('the guard to report', async () => {
-      const after = await askSurfaces(dead.ring, 1);
-      return after.statusJson.state.startsWith('nothing runs here') && after;
-    });
+    await ring.untilStopped(1);
+    await ring.untilSaid(1, 'status', /nothing runs here/);
+    const surfaces = await askSurfaces(ring, 1);
     const { status, statusJson } = surfaces;
     expectTold(surfaces, /geo booth start/, {
       history: 'it is read from files',
@@ -72,23 +63,21 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
     });
     expect(statusJson.state).toMatch(/: the guard stopped .* at \d\d:\d\d:\d\d; the daemon/);
     expect(status.text).not.toContain('started on');
-    await dead.untilRunning(2);
-    dead.expectApart();
-    await dead.startDaemon();
+    await ring.untilRunning(2);
+    ring.expectApart();
+    await ring.startDaemon();
   });
 
   test('the service does not start at its holder: why, and the move that brings it back', async () => {
-    const agent = join(dead.ring.folder, 'site-2', 'ocf', 'resource.d', 'test', 'ledger');
+    const agent = ring.pathOf(2, 'ocf/resource.d/test/ledger');
     const works = readFileSync(agent, 'utf8');
     writeFileSync(agent, brokenAgent);
     const command = `geo move ${TICKET} ${address(1)}`;
-    await untilVerdict(dead.ring, 3, /^DOWN .* can take it/);
-    const { list, history, move, ...told } = await askSurfaces(dead.ring, 3);
+    await untilVerdict(ring, 3, /^DOWN .* can take it/);
+    const { list, history, move, ...told } = await askSurfaces(ring, 3);
     expect(history.text).toContain(address(2));
     expect([list, move].map(({ holder }) => holder)).toEqual(Array(2).fill(address(2)));
-    await waitUntil('the failure to be an event', async () =>
-      (await geo(3, 'history', TICKET)).stdout.includes(`first has failed at ${address(2)}`),
-    );
+    await ring.untilSaid(3, `history ${TICKET}`, new RegExp(`first has failed at ${address(2)}`));
     expect(move).toMatchObject({ code: 0, state: `t: from ${address(2)} to ${address(1)}` });
     for (const { state, next, text } of Object.values(told)) {
       expect(state, text).toContain(`DOWN at ${address(2)}: first does not start (`);
@@ -103,13 +92,13 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
     expect(moved, moved.stderr).toMatchObject({ code: 0 });
     writeFileSync(agent, works);
     expect(await geo(2, 'resource', 'cleanup', 'first')).toMatchObject({ code: 0 });
-    await untilVerdict(dead.ring, 3, /^up at 127\.0\.221\.1 .*\(ready\)$/);
+    await untilVerdict(ring, 3, /^up at 127\.0\.221\.1 .*\(ready\)$/);
   });
 
   test('the cluster of the holder is in maintenance mode: no surface says that the ticket can leave', async () => {
     expect(await geo(1, 'property', 'set', 'maintenance-mode=true')).toMatchObject({ code: 0 });
-    await untilVerdict(dead.ring, 3, /in maintenance mode/);
-    const surfaces = await askSurfaces(dead.ring, 3);
+    await untilVerdict(ring, 3, /in maintenance mode/);
+    const surfaces = await askSurfaces(ring, 3);
     expectTold(surfaces, /maintenance mode.*geo property set maintenance-mode=false/, silent);
     expect(surfaces.move.code).toBe(1);
     expect(await geo(1, 'property', 'set', 'maintenance-mode=')).toMatchObject({ code: 0 });
@@ -121,8 +110,8 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
     const tie = ['constraint', 'ticket', 'add', TICKET, 'Promoted', 'pg-clone'];
     expect(await geo(1, ...tie)).toMatchObject({ code: 0 });
     const expected = `PARTLY DOWN at ${address(1)}: pg is not promoted: no instance has a`;
-    await untilVerdict(dead.ring, 3, new RegExp(expected));
-    const surfaces = await askSurfaces(dead.ring, 3);
+    await untilVerdict(ring, 3, new RegExp(expected));
+    const surfaces = await askSurfaces(ring, 3);
     for (const { holder, text } of Object.values(surfaces)) expect(holder, text).toBe(address(1));
     expectTold(surfaces, /pg is not promoted: no instance has a/, {
       ...silent,
@@ -130,6 +119,6 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
     });
     const deleted = await geo(1, 'resource', 'delete', 'pg', '--force');
     expect(deleted, deleted.stderr).toMatchObject({ code: 0 });
-    await untilVerdict(dead.ring, 3, /^up at /);
+    await untilVerdict(ring, 3, /^up at /);
   });
 });

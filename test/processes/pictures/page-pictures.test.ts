@@ -8,12 +8,11 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, test } from 'vitest';
-import { openMembers, runClient, type Members } from '../../demo/members.ts';
+import { openMembers, type Members } from '../../demo/members.ts';
 import { ticket, type DemoRing, type MemberKey } from '../../demo/plan.ts';
 import { prepareRing } from '../../demo/ring.ts';
 import { processesOf } from '../../demo/own-processes.ts';
 import { signalProcess } from '../../support/process-tree.ts';
-import { distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { linkOf, openBrowser, openPage } from '../browser.ts';
 
@@ -26,13 +25,10 @@ let members: Members;
 
 beforeAll(async () => {
   mkdirSync(folder, { recursive: true });
-  // The demo looks for the programs beside the one that runs.
-  process.argv[1] = join(distDirectory, 'geo');
   [browser, ring] = await Promise.all([openBrowser(), prepareRing()]);
   members = openMembers(ring);
   const all: readonly MemberKey[] = ['site-1', 'site-2', 'arbitrator'];
   await Promise.all(all.map((key) => members.start(key)));
-  await Promise.all(all.map((key) => members.untilServing(key)));
 });
 afterAll(async () => {
   await browser.close();
@@ -42,7 +38,7 @@ afterAll(async () => {
 
 const pageAt = async (key: MemberKey): Promise<Page> => {
   const context = await browser.newContext({ ignoreHTTPSErrors: true });
-  return openPage(context, await linkOf(ring.members[key].stateDirectory));
+  return openPage(context, await linkOf(ring.ring, ring.members[key].number));
 };
 
 /** Four pictures of one moment: the page gets no more news. */
@@ -77,13 +73,7 @@ test('takes screenshots of the web page in six states', async () => {
   await first.getByText('geo grant').waitFor(LONG);
   await take(first, '1-first-start');
 
-  await runClient(ring, 'geo', [
-    'booth',
-    'ticket',
-    'grant',
-    ticket,
-    ring.members['site-1'].address,
-  ]);
+  await ring.ring.say(1, 'booth ticket grant', ticket, 'site-1');
   await first.getByText('up at').waitFor(LONG);
   await take(first, '2-calm');
 
@@ -108,8 +98,7 @@ test('takes screenshots of the web page in six states', async () => {
   await first.locator('.move').evaluate((steps) => steps.setAttribute('open', ''));
   await take(first, '4b-move');
   await state(first, 'up');
-  const there = ['--state-dir', ring.members['site-1'].stateDirectory];
-  await runClient(ring, 'geo', ['resource', 'cleanup', 'apachepage', ...there]);
+  await ring.ring.say(1, 'resource cleanup apachepage');
   await first.getByText('next: ').waitFor(LONG);
 
   await members.cutPower('site-2');
@@ -123,4 +112,4 @@ test('takes screenshots of the web page in six states', async () => {
   await members.cutPower('arbitrator');
   await first.locator('.ticket.error').waitFor(LONG);
   await take(first, '6-no-quorum');
-}, 400_000);
+});

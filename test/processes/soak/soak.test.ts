@@ -1,188 +1,132 @@
 /**
- * Runs a ring with two embedded sites for GEOBOOTH_SOAK_MINUTES (default 10) under ticket moves, client requests
- * and invalid packets. Memory use and the number of file descriptors must not grow.
+ * Runs a ring with two embedded sites through rounds of ticket moves, client requests and invalid packets. Memory use and the
+ * number of file descriptors must not grow. GEOBOOTH_SOAK_ROUNDS sets a longer run, and GEOBOOTH_SEED other inputs.
  */
-import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test, vi } from 'vitest';
+import { readdirSync, statSync } from 'node:fs';
+import { expect, test } from 'vitest';
 import { seededRandom } from '../../../core/base/random.ts';
 import type { ClientRequest } from '../../../core/ring/wire/message.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { startDeadManRing, type DeadManRing } from '../dead-man-ring.ts';
 import { TICKET } from '../member-process.ts';
-import { growthOf, medianOf, sizeOf, type ProcessSize } from '../process-size.ts';
+import { residentMbOf } from '../process-size.ts';
 import {
-  answersIn,
   ask,
-  exchange,
-  finalResult,
-  grantOf,
+  grantAt,
+  listAt,
   openConnection,
-  leaderAt,
   openPeer,
   requestBytes,
+  resultOf,
   revokeOf,
+  type RawPeer,
 } from '../raw-client.ts';
+import type { Ring } from '../ring.ts';
+import { play, type ServiceRing } from '../service-ring.ts';
+import { installHeapProbe, keptKbOf } from './kept-memory.ts';
 
-const minutes = Number(process.env['GEOBOOTH_SOAK_MINUTES'] ?? 10);
-const SAMPLE_EVERY_MS = 2000;
-const SEED = 20_261_127;
+const ROUNDS = Number(process.env['GEOBOOTH_SOAK_ROUNDS'] || 5);
+const SEED = Number(process.env['GEOBOOTH_SEED'] || 20_261_127);
+/** In these, modules are loaded and caches are filled. */
+const WARM_UP_ROUNDS = 2;
+const IN_A_ROUND = { moves: 6, requests: 1500, hangUps: 600, datagrams: 3000 };
 
-/** A heap takes what it will have under such a load. */
-const WARM_UP_MINUTES = 1.5;
-/** Between quarters of the time, half of it apart. A kilobyte kept of each request would be more from 4 minutes on. */
-const GROWTH_MB_MAX = 16;
-/** V8 doubles its young generation, up to 48 MB, whenever much is alive at once: that is no growth to be judged. */
-const SMALL_YOUNG_GENERATION = '--max-semi-space-size=1';
-/** Connections that are open at the moment of a sample come and go. */
-const DESCRIPTORS_GROWTH_MAX = 24;
+/** In five rounds, the first limit is reached by 420 bytes for each request to a member, or by 35 kB for each move. */
+const GROWTH_MAX = { keptKb: 1024, residentMb: 16, descriptors: 8 };
 const JOURNAL_BYTES_MAX = 8 << 20;
 
-const counts = { moves: 0, answers: 0, hangUps: 0, datagrams: 0 };
+const random = seededRandom(SEED);
+const below = (limit: number): number => Math.floor(random.next() * limit);
+const placeOf = (ring: Ring, member: number) => ({
+  address: ring.addressOf(member),
+  port: ring.port,
+});
 
-/** Repeats a deed until told to stop; what it throws ends the soak. */
-type Worker = (deed: () => Promise<void>) => void;
-
-function employ(dead: DeadManRing, repeat: Worker): void {
-  const { ring } = dead;
-  const random = seededRandom(SEED);
-  const below = (limit: number): number => Math.floor(random.next() * limit);
-  const placeOf = (member: number) => ({ address: ring.addressOf(member), port: ring.port });
-
-  let holder = 1;
-  repeat(async () => {
-    const other = 3 - holder;
-    expect(finalResult(await ask(ring, holder, revokeOf(ring, holder), 30_000))).toBe('success');
-    expect(finalResult(await ask(ring, other, grantOf(ring, other), 30_000))).toBe('success');
-    holder = other;
-    counts.moves += 1;
-    await sleep(500 + below(3000));
-  });
-  for (let client = 0; client < 3; client += 1) {
-    repeat(async () => {
-      const member = 1 + below(3);
-      const { received } = await exchange(placeOf(member), askSomething(dead, member, below(4)));
-      expect(answersIn(received, ring).length).toBeGreaterThan(0);
-      counts.answers += 1;
-      await sleep(15);
-    });
-  }
-  repeat(async () => {
-    const member = 1 + below(3);
-    const { socket } = await openConnection(placeOf(member));
-    socket.write(requestBytes(ring, revokeOf(ring, 1)).subarray(0, below(150)));
-    await sleep(15);
-    socket.resetAndDestroy();
-    counts.hangUps += 1;
-  });
-  repeat(async () => {
-    const peer = await openPeer('127.0.62.9', 0, ring.port);
-    for (let one = 0; one < 50; one += 1) {
-      const junk = Uint8Array.from({ length: below(300) }, () => below(256));
-      await peer.send(ring.addressOf(1 + below(3)), junk);
-      counts.datagrams += 1;
-    }
-    await peer.close();
-    await sleep(20);
-  });
+/** Does the work `count` times, one after the other, and passes the members in turn. */
+async function repeat(count: number, work: (member: number, index: number) => Promise<unknown>) {
+  for (let index = 0; index < count; index += 1) await work(1 + (index % 3), index);
 }
 
-function askSomething({ ring }: DeadManRing, member: number, choice: number): Uint8Array {
+async function move(ring: ServiceRing, from: number): Promise<void> {
+  expect(await resultOf(ring, from, revokeOf(ring, from))).toBe('success');
+  await grantAt(ring, 3 - from);
+  await ring.untilRunning(3 - from);
+}
+
+async function askSomething(ring: Ring, member: number): Promise<void> {
   const from = ring.idOf(member);
-  const named = { from, ticket: TICKET, attribute: 'load', value: String(counts.answers) };
+  const named = { from, ticket: TICKET, attribute: 'load', value: String(below(1e9)) };
   const requests: readonly ClientRequest[] = [
     { command: 'list', from },
     { command: 'peers', from },
     { ...named, command: 'attr-set' },
     { ...named, command: 'attr-list', attribute: '', value: '' },
   ];
-  return requestBytes(ring, requests[choice] ?? { command: 'list', from });
+  expect(await ask(ring, member, requests[below(requests.length)])).not.toEqual([]);
 }
 
-type Samples = ReadonlyMap<string, readonly ProcessSize[]>;
-
-/** Samples every process until the time is up; a line a minute says how far it is. */
-async function sampleFor(dead: DeadManRing, failed: () => unknown): Promise<Samples> {
-  const samples = new Map<string, ProcessSize[]>();
-  const first = dead.processes();
-  for (const name of first.keys()) samples.set(name, []);
-  const total = Math.ceil((minutes * 60_000) / SAMPLE_EVERY_MS);
-  const warmUp = Math.ceil((WARM_UP_MINUTES * 60_000) / SAMPLE_EVERY_MS);
-  for (let sample = 1 - warmUp; sample <= total && failed() === undefined; sample += 1) {
-    await sleep(SAMPLE_EVERY_MS);
-    if (sample <= 0) continue;
-    for (const [name, pid] of first) samples.get(name)?.push(sizeOf(pid));
-    if (sample % Math.ceil(60_000 / SAMPLE_EVERY_MS) === 0) console.log(lineOf(sample, samples));
-  }
-  return samples;
+async function hangUp(ring: Ring, member: number): Promise<void> {
+  const { socket } = await openConnection(placeOf(ring, member));
+  socket.write(requestBytes(ring, revokeOf(ring, 1)).subarray(0, below(150)));
+  // The answer shows that the member has had the time to read the part.
+  await listAt(ring, member);
+  socket.resetAndDestroy();
 }
 
-function lineOf(sample: number, samples: Samples): string {
-  const sizes = [...samples].map(([name, all]) => {
-    const last = all.at(-1);
-    return `${name} ${last?.residentMb.toFixed(1) ?? '?'} MB, ${String(last?.descriptors)} fd`;
-  });
-  const done = Object.entries(counts).map(([what, count]) => `${String(count)} ${what}`);
-  const elapsedMinutes = Math.round((sample * SAMPLE_EVERY_MS) / 60_000);
-  return `minute ${String(elapsedMinutes)}: ${[...sizes, ...done].join('; ')}`;
+async function sendJunk(ring: Ring, peer: RawPeer, member: number): Promise<void> {
+  const junk = () => Uint8Array.from({ length: below(300) }, () => below(256));
+  await repeat(50, () => peer.send(ring.addressOf(member), junk()));
+  // This keeps the junk at the pace of the member, whose buffer would otherwise overflow.
+  await listAt(ring, member);
+}
+
+async function playRound(ring: ServiceRing): Promise<void> {
+  const peer = await openPeer(`${ring.addressOf(1)}9`, 0, ring.port);
+  await Promise.all([
+    repeat(IN_A_ROUND.moves, (_member, index) => move(ring, 1 + (index % 2))),
+    repeat(IN_A_ROUND.requests, (member) => askSomething(ring, member)),
+    repeat(IN_A_ROUND.hangUps, (member) => hangUp(ring, member)),
+    repeat(IN_A_ROUND.datagrams / 50, (member) => sendJunk(ring, peer, member)),
+  ]).finally(peer.close);
+}
+
+const processesOf = (ring: ServiceRing): Record<string, number> => ({
+  ...Object.fromEntries(ring.daemons.map(({ name, pid }) => [name, pid])),
+  'guard of site1': ring.guard(1),
+  'guard of site2': ring.guard(2),
+});
+
+const sizeOf = async (ring: Ring, pid: number): Promise<typeof GROWTH_MAX> => ({
+  keptKb: await keptKbOf(ring, pid),
+  residentMb: residentMbOf(pid),
+  descriptors: readdirSync(`/proc/${pid}/fd`).length,
+});
+
+async function soak(ring: ServiceRing): Promise<void> {
+  const processes = processesOf(ring);
+  const sizes = () => Promise.all(Object.values(processes).map((pid) => sizeOf(ring, pid)));
+  await repeat(WARM_UP_ROUNDS, () => playRound(ring));
+  const before = await sizes();
+  await repeat(ROUNDS, () => playRound(ring));
+  const after = await sizes();
+
+  expect(processesOf(ring)).toEqual(processes);
+  for (const [index, name] of Object.keys(processes).entries())
+    for (const [what, limit] of Object.entries(GROWTH_MAX)) {
+      const growth = after[index][what] - before[index][what];
+      console.log(
+        `${name}: ${what} ${before[index][what].toFixed(0)}, grew by ${growth.toFixed(0)}`,
+      );
+      expect.soft(growth, `${what} of ${name}`).toBeLessThan(limit);
+    }
+  for (const member of ring.members)
+    expect(statSync(ring.pathOf(member, 'state/journal')).size).toBeLessThan(JOURNAL_BYTES_MAX);
+  await ring.untilLeader(1);
 }
 
 describeWith(['linux', 'geobooth-build'], 'a ring under load', () => {
   test(
-    `leaks no memory or file descriptors in ${String(minutes)} minutes, seed ${String(SEED)}`,
-    async () => {
-      const plan = { network: '127.0.62', expireMs: 10_000, acquireAfterMs: 0 };
-      vi.stubEnv('NODE_OPTIONS', SMALL_YOUNG_GENERATION);
-      const dead = await startDeadManRing({ name: 'soak', ...plan });
-      try {
-        await dead.judge(() => soak(dead));
-      } finally {
-        await dead.close();
-        vi.unstubAllEnvs();
-      }
-    },
-    (minutes + WARM_UP_MINUTES + 1) * 60_000,
+    `leaks no memory or file descriptors in ${ROUNDS} rounds, seed ${SEED}`,
+    () => play({ expireMs: 10_000, acquireAfterMs: 0, prepare: installHeapProbe }, soak),
+    (WARM_UP_ROUNDS + ROUNDS) * 120_000,
   );
 });
-
-async function soak(dead: DeadManRing): Promise<void> {
-  const over = new AbortController();
-  const workers: Promise<void>[] = [];
-  let failure: Error | undefined;
-  employ(dead, (deed) => {
-    const work = async (): Promise<void> => {
-      while (!over.signal.aborted) await deed();
-    };
-    workers.push(
-      work().catch((thrown: unknown) => {
-        failure ??= thrown instanceof Error ? thrown : new Error(String(thrown));
-        over.abort();
-      }),
-    );
-  });
-  const before = dead.processes();
-  const samples = await sampleFor(dead, () => failure);
-  over.abort();
-  await Promise.all(workers);
-  if (failure !== undefined) throw failure;
-
-  expect(dead.processes()).toEqual(before);
-  for (const [name, sizes] of samples) {
-    const resident = sizes.map(({ residentMb }) => residentMb);
-    const growthMb = growthOf(resident);
-    console.log(
-      `${name}: ${medianOf(resident).toFixed(1)} MB, ${growthMb.toFixed(1)} MB more in the last quarter than in the second`,
-    );
-    expect(growthMb, `memory of ${name}`).toBeLessThan(GROWTH_MB_MAX);
-    const descriptors = sizes.map((size) => size.descriptors);
-    expect(growthOf(descriptors), `descriptors of ${name}`).toBeLessThan(DESCRIPTORS_GROWTH_MAX);
-  }
-  for (const index of dead.ring.addresses.keys()) {
-    const journal = join(dead.ring.stateDirOf(index + 1), 'journal');
-    expect(existsSync(journal) && statSync(journal).size).toBeLessThan(JOURNAL_BYTES_MAX);
-  }
-  expect(counts.moves).toBeGreaterThan(minutes * 5);
-  const leader = await leaderAt(dead.ring, 3);
-  expect(dead.ring.addresses.slice(0, 2)).toContain(leader);
-}

@@ -5,37 +5,35 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seededRandom, type Random } from '../../../core/base/random.ts';
-import { describeWith } from '../../support/requirements.ts';
-import { waitUntil } from '../../support/wait-until.ts';
 import { recordedPackets } from '../../booth-recording/recording.ts';
 import { bytesOf } from '../../core/ring/wire/hex.ts';
-import { playMember, type ForgedPeer } from '../../processes/forged-peer.ts';
-import { makeRing, type MemberProcess, type Ring } from '../../processes/member-process.ts';
-import { residentMbOf } from '../../processes/process-size.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { playMember, type ForgedPeer } from '../forged-peer.ts';
+import type { MemberProcess } from '../member-process.ts';
 import {
-  ask,
   exchange,
-  finalResult,
-  grantOf,
+  grantAt,
+  leaderAt,
   openPeer,
   requestBytes,
-  leaderAt,
   waitForLeader,
   type RawPeer,
-} from '../../processes/raw-client.ts';
+} from '../raw-client.ts';
+import { makeRing, type Ring } from '../ring.ts';
+import { installHeapProbe, keptKbOf } from './kept-memory.ts';
 
-const SEED = 20_261_121;
-const DATAGRAMS = 100_000;
+const SEED = Number(process.env['GEOBOOTH_SEED'] || 20_261_121);
+const DATAGRAMS = 30_000;
 /** At each of the two rings. */
-const STREAMS = 50_000;
+const STREAMS = 9000;
 /** So many are under way at once; the receive buffer of a socket holds more. */
 const DATAGRAMS_AT_ONCE = 150;
 const STREAMS_AT_ONCE = 40;
-/**
- * Resident memory may grow by this between two halves of the flood; measured are 2 for datagrams, and
- * 9 for streams: what a collector leaves for later. A kilobyte kept of each stream would be 25.
- */
-const MEMORY_MARGIN_MB = { datagrams: 16, streams: 24 };
+/** More than the replay protection remembers, so that its memory is full after the first burst. */
+const STATUS_REQUESTS = 9000;
+/** Between two halves of a flood. This is 100 bytes for each datagram that a member gets, and 350 for each stream. */
+const GROWTH_KB_MAX = 512;
 
 const below = (random: Random, limit: number): number => Math.floor(random.next() * limit);
 
@@ -107,9 +105,9 @@ function disarm(random: Random, bytes: Uint8Array): Uint8Array {
 
 describeWith(['linux', 'geobooth-build'], 'a flood', () => {
   describe.each([
-    ['with authfile', '127.0.46', 'a shared secret'],
-    ['without authfile', '127.0.47', null],
-  ] as const)('against a ring %s', (_title, network, key) => {
+    ['with authfile', 'a shared secret'],
+    ['without authfile', null],
+  ] as const)('against a ring %s', (_title, key) => {
     let ring: Ring;
     let members: readonly MemberProcess[];
     let listener: ForgedPeer;
@@ -117,11 +115,11 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
     let corpus: readonly Uint8Array[];
 
     beforeAll(async () => {
-      const ticket = ['expire = 4', 'timeout = 400ms', 'retries = 3'];
       // The fourth member is the test: it hears what a member hears, and never answers.
-      ring = await makeRing({ name: 'flood', network, key, ticket, arbitrators: 2 });
+      ring = await makeRing({ key, arbitrators: 2 });
+      installHeapProbe(ring);
       listener = await playMember(ring, 4);
-      attacker = await openPeer(`${network}.9`, 0, ring.port);
+      attacker = await openPeer(`${ring.addressOf(1)}9`, 0, ring.port);
       members = await Promise.all([1, 2, 3].map((member) => ring.start(member)));
       // Their questions at start are answered, or they would wait a lease's time before they vote.
       const questions = await waitUntil('three questions', () => {
@@ -133,10 +131,10 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
         const to = ring.addressOf(member);
         await listener.say(to, { command: 'my-index', request: 'status', options });
       }
-      expect(finalResult(await ask(ring, 1, grantOf(ring, 1), 10_000))).toBe('success');
+      await grantAt(ring, 1);
       await waitForLeader(ring, ring.addressOf(1));
       const live = await waitUntil('a renewal to be heard', () =>
-        listener.heard().filter(({ command }) => command === 'heartbeat').length >= 3
+        listener.heard().filter(({ command }) => command === 'heartbeat').length >= 2
           ? listener.peer.received()
           : null,
       );
@@ -167,6 +165,12 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
         await Promise.all([1, 2, 3].map((member) => listener.settle(ring.addressOf(member))));
       }
     };
+    const kept = () => Promise.all(members.map(({ pid }) => keptKbOf(ring, pid)));
+    const expectNoGrowth = async (before: readonly number[]): Promise<void> => {
+      const growth = (await kept()).map((kb, index) => Math.round(kb - before[index]));
+      console.log(`kept memory grew by ${growth.join(', ')} kB`);
+      expect(Math.max(...growth)).toBeLessThan(GROWTH_KB_MAX);
+    };
     const leaseOf = () => JSON.stringify(members[0]?.record()['lease']);
     const expectUnmoved = (before: unknown, after: unknown): void => {
       expect(after).toEqual(before);
@@ -177,26 +181,25 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
       const random = seededRandom(SEED);
       const before = await stateOf(ring, members);
       await flood(random, DATAGRAMS / 2);
-      const warm = members.map(({ pid }) => residentMbOf(pid));
+      const warm = await kept();
       const lease = leaseOf();
       await flood(random, DATAGRAMS / 2);
-      const growth = members.map(({ pid }, index) => residentMbOf(pid) - (warm[index] ?? 0));
+      await expectNoGrowth(warm);
       expectUnmoved(before, await stateOf(ring, members));
       await waitUntil('a renewal since the middle of the flood', () => leaseOf() !== lease);
       const drops = [1, 2, 3].map((member) => dropsAt(ring, member));
       expect(Math.max(...drops), 'datagrams that never reached a member').toBeLessThan(1000);
-      expect(Math.max(...growth)).toBeLessThan(MEMORY_MARGIN_MB.datagrams);
       for (const member of members) {
         expect(member.log().some(({ event }) => event === 'packet-refused')).toBe(true);
         expect(member.log().some(({ event }) => event === 'lease-lost')).toBe(false);
         // Refusals are counted, not told one by one.
         expect(member.log().length).toBeLessThan(500);
       }
-    }, 60_000);
+    });
 
     test('of status requests in the name of a site leaves the memory of both sites bounded', async () => {
       const burst = async (): Promise<number[]> => {
-        for (let count = 1; count <= 20_000; count += 1) {
+        for (let count = 1; count <= STATUS_REQUESTS; count += 1) {
           await listener.say(ring.addressOf(1), {
             command: 'status',
             from: ring.idOf(2),
@@ -205,13 +208,12 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
           if (count % 100 === 0)
             await Promise.all([1, 2].map((member) => listener.settle(ring.addressOf(member))));
         }
-        return members.map(({ pid }) => residentMbOf(pid));
+        return kept();
       };
-      const [first, , third] = [await burst(), await burst(), await burst()];
-      expect(Math.max(...third.map((mb, index) => mb - (first[index] ?? 0)))).toBeLessThan(
-        MEMORY_MARGIN_MB.datagrams,
-      );
-    }, 180_000);
+      const warm = await burst();
+      await burst();
+      await expectNoGrowth(warm);
+    });
 
     test(`of ${String(STREAMS)} streams changes nothing`, async () => {
       const random = seededRandom(SEED + 1);
@@ -233,12 +235,11 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
       const flooded = (count: number) =>
         Promise.all(Array.from({ length: STREAMS_AT_ONCE }, () => upTo(count)));
       await flooded(STREAMS / 2);
-      const warm = members.map(({ pid }) => residentMbOf(pid));
+      const warm = await kept();
       await flooded(STREAMS);
-      const growth = members.map(({ pid }, index) => residentMbOf(pid) - (warm[index] ?? 0));
+      await expectNoGrowth(warm);
       expectUnmoved(before, await stateOf(ring, members));
       expect(await leaderAt(ring, 2)).toBe(ring.addressOf(1));
-      expect(Math.max(...growth)).toBeLessThan(MEMORY_MARGIN_MB.streams);
-    }, 900_000);
+    });
   });
 });

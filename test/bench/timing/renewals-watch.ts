@@ -1,9 +1,12 @@
 /** When a holder renews: read from its journal, where every lease says when its round was sent (R1). */
-import { bootClock } from '../../core/host/boot-clock.ts';
-import { MAX_DRIFT } from '../../core/ring/ticket/clock-drift.ts';
-import { waitUntil } from '../support/wait-until.ts';
-import type { MemberProcess } from './member-process.ts';
-import { waitedMsOf } from './process-size.ts';
+import { onTestFinished } from 'vitest';
+import { bootClock } from '../../../core/host/boot-clock.ts';
+import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
+import { leaseUntil, type MemberProcess } from '../../processes/member-process.ts';
+import { waitedMsOf } from '../../processes/process-size.ts';
+import { grantAt } from '../../processes/raw-client.ts';
+import { startRing, type Ring } from '../../processes/ring.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 
 export interface RenewalsWatch {
   /** Waits until so many renewals have been seen since the watch began. */
@@ -28,6 +31,33 @@ interface Look {
   readonly waitedMs: number;
 }
 
+export const heldTimes = { expireMs: 6000, renewalMs: 1500, timeoutMs: 300 } as const;
+export const heldTicket = ['expire = 6', 'renewal-freq = 1500ms', 'timeout = 300ms', 'retries = 3'];
+
+export type HeldRing = Awaited<ReturnType<typeof startHeldRing>>;
+
+/** Site 1 holds the ticket, renews it often, and is watched until the test ends. `others` has the lines of further tickets. */
+export async function startHeldRing(others: readonly string[] = []) {
+  const ring = await startRing({ ticket: [...heldTicket, ...others] });
+  onTestFinished(ring.close);
+  await grantAt(ring, 1);
+  const renewals = watchRenewals(ring.member(1), heldTimes);
+  onTestFinished(renewals.stop);
+  return { ring, holder: ring.member(1), renewals };
+}
+
+/** Scrapes the member once a second until `renewing` resolves. Returns the statuses of the answers. */
+export async function scrapeDuring(
+  ring: Pick<Ring, 'http'>,
+  member: number,
+  renewing: Promise<unknown>,
+) {
+  const scrapes: Promise<{ readonly status: number }>[] = [];
+  const timer = setInterval(() => scrapes.push(ring.http(member, { path: '/metrics' })), 1000);
+  await renewing.finally(() => clearInterval(timer));
+  return (await Promise.all(scrapes)).map(({ status }) => status);
+}
+
 /** Watches the leases of the ticket `t` at its holder; the holder is asked for nothing. */
 export function watchRenewals(
   holder: MemberProcess,
@@ -40,7 +70,7 @@ export function watchRenewals(
   const look = (): void => {
     const waitedMs = waitedMsOf(holder.pid);
     looks.push({ atMs: clock.now(), waitedMs });
-    const end = leaseEndOf(holder);
+    const end = leaseUntil(holder);
     const last = ends.at(-1);
     if (end === null || end === last) return;
     ends.push(end);
@@ -62,10 +92,4 @@ export function watchRenewals(
     worstOwnLateMs: () => Math.max(...ownLateMs),
     stop: () => clearInterval(timer),
   };
-}
-
-function leaseEndOf(holder: MemberProcess): number | null {
-  const lease: unknown = holder.record()['lease'];
-  if (typeof lease !== 'object' || lease === null || !('until' in lease)) return null;
-  return Number(lease.until);
 }

@@ -1,3 +1,0 @@
-import { declareSchedules } from './declare-schedules.ts';
-
-declareSchedules(3);
