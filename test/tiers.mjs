@@ -65,8 +65,12 @@ export const tiers = {
     evidence: { folder: 'test/interop/evidence', workers: 3 },
     advice: { folder: 'test/interop/advice', workers: 3 },
     pacemaker: { folder: 'test/interop/pacemaker', workers: 3 },
-    postgres: { folder: 'test/interop/postgres', workers: 3 },
-    // Tuning refuses short times on a disk that other tests keep busy.
+    postgres: {
+      folder: 'test/interop/postgres',
+      workers: 3,
+      first: ['manual', 'three-sites', 'version-18', 'version-15', 'operations', 'security'],
+    },
+    // Its files have a lease of a few seconds, or saturate the machine, so nothing may run beside them.
     tuned: { folder: 'test/interop/tuned', workers: 1 },
     witness: { folder: 'test/interop/witness', workers: 2 },
     packages: { folder: 'test/packages', workers: 2 },

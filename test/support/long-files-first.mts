@@ -4,7 +4,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { tiers } from '../tiers.mjs';
 
 function rankOf({ project, moduleId }: TestSpecification): number {
-  const first = tiers.ci[project.name]?.first ?? [];
+  const first = { ...tiers.ci, ...tiers.release }[project.name]?.first ?? [];
   const index = first.indexOf(basename(moduleId, '.test.ts'));
   return index === -1 ? 0 : index - first.length;
 }
