@@ -187,8 +187,8 @@ const trials = [
   trialOf(['change a side resource', 'change the other ticket']),
   trialOf(['rename a side resource', 'rename the other ticket with was']),
   trialOf(['rename a side resource with was', 'rename the other ticket']),
-  ...['add', 'reorder', 'move to another ticket', 'remove'].map((kind) => trialOf([kind])),
   ...kindsOfEdits.filter((kind) => /volume|database/.test(kind)).map((kind) => trialOf([kind])),
+  ...['reorder', 'add', 'move to another ticket', 'remove'].map((kind) => trialOf([kind])),
   trialOf(['change the volume', 'rename the database with was', 'add'], 'Ctrl-C'),
   trialOf(['rename the database'], 'a power cut at the standby'),
   trialOf(

@@ -26,7 +26,8 @@ export const TABLES = `create role app login; create table commits (id text prim
 grant all on commits, probes to app;`;
 export const CLIENT_LINE = `host postgres app ${addresses.client}/32 trust`;
 
-/** As in the manual, but with a lease that ends sooner. The holder still survives a stall of several seconds. */
+export const TIMING_OF_MANUAL = 'expire=20 renewal-freq=5 timeout=1 retries=3';
+/** Its lease ends sooner, which shortens each failover. The holder still survives a stall of several seconds. */
 export const TIMING = 'expire=15 renewal-freq=5 timeout=1 retries=3';
 
 export interface DatabaseHosts extends Lab<Name> {
@@ -155,8 +156,8 @@ export async function protectDatabase(
 }
 
 /** As in the manual: Debian's servers at two sites, and an arbitrator. */
-export async function setUpDatabase(hosts: DatabaseHosts, timing = TIMING): Promise<void> {
-  await Promise.all([installDebianClusters(hosts), setUpRing(hosts, timing)]);
+export async function setUpDatabase(hosts: DatabaseHosts): Promise<void> {
+  await Promise.all([installDebianClusters(hosts), setUpRing(hosts, TIMING)]);
   await protectDatabase(hosts);
 }
 

@@ -7,6 +7,7 @@ import {
   setUpRing,
   sites,
   startClient,
+  TIMING_OF_MANUAL,
   type DatabaseHosts,
   type Name,
 } from './database-hosts.ts';
@@ -16,8 +17,7 @@ export const TUNE = 'geo booth ticket tune db --failover 5s';
 
 /** As in the manual. The poolers at the sites may log in too. */
 export async function setUpForPoolers(hosts: DatabaseHosts): Promise<void> {
-  const timing = 'expire=20 renewal-freq=5 timeout=1 retries=3';
-  await Promise.all([installDebianClusters(hosts), setUpRing(hosts, timing)]);
+  await Promise.all([installDebianClusters(hosts), setUpRing(hosts, TIMING_OF_MANUAL)]);
   await hosts.say(
     sites[0],
     'echo host postgres app 192.168.0.0/16 trust | tee -a /etc/postgresql/*/main/pg_hba.conf',

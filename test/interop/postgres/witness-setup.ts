@@ -5,12 +5,13 @@ import {
   protectDatabase,
   setUpRingOfSites,
   sites,
+  TIMING_OF_MANUAL,
   type DatabaseHosts,
 } from './database-hosts.ts';
 
 export async function setUpWithWitness(hosts: DatabaseHosts): Promise<HostedStore> {
   const [store] = await Promise.all([hostStore(hosts), installDebianClusters(hosts)]);
-  await setUpRingOfSites(hosts, sites, 'expire=20 renewal-freq=5 timeout=1 retries=3');
+  await setUpRingOfSites(hosts, sites, TIMING_OF_MANUAL);
   await hosts.say(
     sites[0],
     `geo booth witness add ${STORE_URL}/db --credentials ${store.credentials}`,

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { expectNoHarm, suffer } from '../../lab/ordeal.ts';
 import { longestGapMs } from '../../lab/writes.ts';
 import { describeWith } from '../../support/requirements.ts';
+import { TIMING_OF_MANUAL } from '../postgres/database-hosts.ts';
 import {
   DISK,
   makeLargeDatabase,
@@ -23,7 +24,7 @@ describeWith(needs, 'a realistic database', () => {
     const database = await makeLargeDatabase(15);
     onTestFinished(database.dispose, 120_000);
     const { hosts, sites } = database;
-    await setUpLargeDatabase(database);
+    await setUpLargeDatabase(database, TIMING_OF_MANUAL);
     const subject = subjectOf(database);
     const stage = await expectNoHarm(subject);
     const identity = () =>

@@ -83,7 +83,7 @@ export async function makeLargeDatabase(
   };
 }
 
-export async function setUpLargeDatabase(database: LargeDatabase): Promise<void> {
+export async function setUpLargeDatabase(database: LargeDatabase, timing = TIMING): Promise<void> {
   const { hosts, version, sites, hasPoolers, asPostgres } = database;
   const [one] = sites;
   const data = `${DISK}/${version}/main`;
@@ -113,7 +113,7 @@ export async function setUpLargeDatabase(database: LargeDatabase): Promise<void>
     ${start}`,
   );
   await flushDisks(hosts, sites);
-  await (hasPoolers ? setUpRingOfSites(hosts, sites, TIMING) : setUpRing(hosts, TIMING));
+  await (hasPoolers ? setUpRingOfSites(hosts, sites, timing) : setUpRing(hosts, timing));
   await protectDatabase(hosts, sites, `--pgdata ${data}`);
   if (version === 15) await asPostgres(one, 'pgbackrest --stanza=db backup --type=full');
   if (version >= 17) {
