@@ -60,10 +60,8 @@ describeWith(['root', 'user-mode-linux'], "LINBIT's agent", () => {
     await put(lyon, '/etc/corosync/corosync.conf', COROSYNC);
     await lyon.say('systemctl start pacemaker');
     await until('Pacemaker', () => lyon.say('crm_attribute --name stonith-enabled --update false'));
-    await Promise.all([
-      prepareDisks(scene),
-      restoreRing(scene, 'onlyMembers', { lyon: 'cluster = pacemaker' }),
-    ]);
+    await prepareDisks(scene);
+    await restoreRing(scene, 'onlyMembers', { lyon: 'cluster = pacemaker' });
     await paris.say('drbdadm secondary r0');
     await put(paris, 'ring.yaml', ringFile);
     await paris.say('geo apply ring.yaml');

@@ -16,7 +16,8 @@ describeWith(['root', 'user-mode-linux'], 'the page on DRBD', () => {
   const scene = useScene();
 
   test('starts MariaDB on two blank disks', async () => {
-    await Promise.all([prepareDisks(scene), restoreRing(scene, 'onlyMembers')]);
+    await prepareDisks(scene);
+    await restoreRing(scene, 'onlyMembers');
     await put(scene.paris, 'ring.yaml', example);
     expect(await type(scene, 'Start the service')).toMatch(/primary +8\.4\.\d+ +r0 /);
     expect((await expectNoHarm(scene)).holder).toBe('paris');

@@ -5,7 +5,7 @@ import type { Host } from '../lab/host.ts';
 import { expectNoHarm } from '../lab/ordeal.ts';
 import { DATA_DISK } from './machine.ts';
 import { restoreMember, type SavedRings } from './rings.ts';
-import type { Scene } from './scene.ts';
+import { until, type Scene } from './scene.ts';
 
 export const put = (site: Host, path: string, text: string) =>
   site.say(`cat >${path}`, `${text}\n`);
@@ -35,17 +35,18 @@ export async function restoreRing(
   settings: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const ring = inject('rings')[name];
-  await Promise.all(
-    [paris, lyon, cloud].map((host) => restoreMember(host, ring, settings[host.name])),
-  );
+  const members = [cloud, lyon, paris];
+  await Promise.all(members.map((host) => restoreMember(host, ring, settings[host.name])));
+  for (const host of members)
+    await until(`${host.name} to hear all members`, () =>
+      host.say('geo status | grep "3 of 3 members can vote"'),
+    );
 }
 
 /** Leads from blank disks to a protected service at paris, with `geo drbd protect` instead of the key `drbd`. */
 export async function protectService(scene: Scene, settings = ''): Promise<void> {
-  await Promise.all([
-    prepareDisks(scene),
-    restoreRing(scene, 'withoutDrbd', { paris: settings, lyon: settings }),
-  ]);
+  await prepareDisks(scene);
+  await restoreRing(scene, 'withoutDrbd', { paris: settings, lyon: settings });
   await Promise.all([scene.paris, scene.lyon].map((site) => site.say('geo drbd protect shop r0')));
   expect((await expectNoHarm(scene)).holder).toBe('paris');
 }
