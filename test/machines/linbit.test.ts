@@ -61,7 +61,7 @@ describeWith(['root', 'user-mode-linux'], "LINBIT's agent", () => {
     await lyon.say('systemctl start pacemaker');
     await until('Pacemaker', () => lyon.say('crm_attribute --name stonith-enabled --update false'));
     await prepareDisks(scene);
-    await restoreRing(scene, 'onlyMembers', { lyon: 'cluster = pacemaker' });
+    await restoreRing(scene, 'bareTicket', { lyon: 'cluster = pacemaker' });
     await paris.say('drbdadm secondary r0');
     await put(paris, 'ring.yaml', ringFile);
     await paris.say('geo apply ring.yaml');

@@ -17,7 +17,7 @@ describeWith(['root', 'user-mode-linux'], 'the page on DRBD', () => {
 
   test('starts MariaDB on two blank disks', async () => {
     await prepareDisks(scene);
-    await restoreRing(scene, 'onlyMembers');
+    await restoreRing(scene, 'bareTicket');
     await put(scene.paris, 'ring.yaml', example);
     expect(await type(scene, 'Start the service')).toMatch(/primary +8\.4\.\d+ +r0 /);
     expect((await expectNoHarm(scene)).holder).toBe('paris');

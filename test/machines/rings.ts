@@ -37,7 +37,7 @@ export const inContainer =
 
 export async function saveRings(layers: string) {
   return {
-    onlyMembers: await saveRing(layers, example.replace(/^tickets:[^]*/m, '')),
+    bareTicket: await saveRing(layers, example.replace(/^ {4}start-at:[^]*/m, '')),
     withoutDrbd: await saveRing(layers, withoutDrbd),
   };
 }
