@@ -114,9 +114,10 @@ async function makeData(hosts: DatabaseHosts, source: Files): Promise<string> {
   await hosts.say(first, `chown -R postgres: /var/lib/postgresql && ${control} start`);
   await hosts.sql(
     first,
-    `select pg_promote() where pg_is_in_recovery();\ncreate role geobooth superuser login password '${password}';`,
+    `select pg_promote() where pg_is_in_recovery();\ncreate role geobooth superuser login password '${password}';\ncheckpoint;`,
   );
-  await hosts.say(first, `${control} stop -m ${floor === undefined ? 'fast' : 'immediate'}`);
+  // As in a power cut. After a clean stop, the former primary may resume on its old timeline.
+  await hosts.say(first, `${control} stop -m immediate`);
   const from = hosts.folderOf(first);
   await hosts.say(
     second,
