@@ -4,7 +4,7 @@
 // `first` names the longest files of a suite, longest first, so that no worker is left alone with one at the end.
 
 export const tiers = {
-  /** `npm test`. Its files share their modules, so a file that mocks one must call `vi.resetModules` first. */
+  /** `npm test`. Its files share their modules. Use `vi.spyOn` instead of `vi.mock`, which needs all of them loaded again. */
   quick: {
     quick: {
       folder: 'test',
@@ -23,6 +23,7 @@ export const tiers = {
       isolate: false,
       first: [
         'directed-plans',
+        'database-changes',
         'hand-overs',
         'apply-steps',
         'last-resorts',
@@ -33,6 +34,7 @@ export const tiers = {
     released: {
       folder: 'test/released',
       workers: 3,
+      maxConcurrency: 3,
       first: ['ring-file', 'database', 'ring', 'commands'],
     },
     smoke: {

@@ -1,9 +1,11 @@
 /** A ring that the `geo apply` of a release has made: how it is stored, and what the commands of the ring file answer on it. */
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Readiness } from '../../core/ring/view/explanation.ts';
 import { chapterAddresses, makeHosts } from '../interop/chapter/hosts.ts';
 import type { Lab } from '../lab/lab.ts';
-import { waitUntil } from '../support/wait-until.ts';
+import { installUnits } from '../lab/ring.ts';
+import { untilReported } from '../lab/until.ts';
 import { factsOf } from './facts.ts';
 import { filesIn, readFiles, subfolder, write, writeFiles, type Files } from './host-files.ts';
 import { ofOtherBoot } from './journal-clock.ts';
@@ -34,14 +36,8 @@ async function withHosts<T>(files: Files, use: (hosts: Lab<Host>) => Promise<T>)
   const names = Object.values(hostOf);
   const hosts = await makeHosts({ ...chapterAddresses, nice: '192.168.44.100' }, names);
   try {
-    for (const host of names) {
-      for (const unit of ['booth@.service', 'geobooth-host.service'])
-        cpSync(
-          `core/packaging/units/${unit}`,
-          `${hosts.folderOf(host)}/etc-systemd-system/${unit}`,
-        );
-      writeFiles(join(hosts.folderOf(host), 'etc-booth'), files);
-    }
+    installUnits(hosts, names);
+    for (const host of names) writeFiles(join(hosts.folderOf(host), 'etc-booth'), files);
     return await use(hosts);
   } finally {
     await hosts.dispose();
@@ -69,6 +65,16 @@ export const storeAppliedRing = (folder: string): Promise<void> =>
     }
   });
 
+/** As `geo status TICKET --check`, which costs a process for each try. */
+const isServed = ({ tickets }: Readiness, name: string): boolean =>
+  tickets.some(
+    ({ ticket, level, verdict }) =>
+      ticket === name &&
+      level === 'protected' &&
+      verdict?.text.startsWith('up at') === true &&
+      !['warning', 'error'].includes(verdict.weight),
+  );
+
 /** Boots the stored ring, and runs lines such as those of `ring-file-lines.txt`. */
 export const runOnAppliedRing = (stored: Files, lines: readonly string[]): Promise<Entry[]> =>
   withHosts(subfolder(stored, 'files'), async (hosts) => {
@@ -82,15 +88,11 @@ export const runOnAppliedRing = (stored: Files, lines: readonly string[]): Promi
       await say(hosts, host, 'systemctl enable booth@booth');
       hosts.startUnits(host);
     }
-    const until = (line: string): Promise<boolean> =>
-      waitUntil(line, () => say(hosts, paris, line).then(() => true), {
-        timeoutMs: 240_000,
-        everyMs: 500,
-      });
-    await until('geo diff ring.yaml; test $? != 2');
+    for (const host of members) await untilReported(hosts, host, () => true);
     for (const [ticket, site] of Object.entries(holders))
       await say(hosts, paris, `geo booth ticket grant ${ticket} ${site} -w`);
-    await until('geo status web --check && geo status store --check');
+    for (const ticket of Object.keys(holders))
+      await untilReported(hosts, paris, (readiness) => isServed(readiness, ticket));
     const entries: Entry[] = [];
     for (const text of lines) {
       const line = text.split(' ');

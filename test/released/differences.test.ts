@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { differencesBetween, withDifferences } from './differences.ts';
 import { releases } from './releases.ts';
-import { isSameFormat } from './stored-format.ts';
+import { isSameFormat, lastOfEachFormat } from './stored-format.ts';
 
 const files = (texts: Record<string, string>) => new Map(Object.entries(texts));
 const long = Array.from({ length: 40 }, (_, index) => `.field${index} string\n`).join('');
@@ -49,6 +49,17 @@ describe('a stored format', () => {
 
   test('does not depend on times and random values', () => {
     expect(isSameFormat(ring('{"kind":"boot","until":7.5,"id":"b"}'), earlier)).toBe(true);
+  });
+
+  test('does not depend on a version that is a time', () => {
+    const access = (version: number) => files({ '1/access.json': JSON.stringify({ version }) });
+    expect(isSameFormat(access(1_799_035_491_304), access(1_798_854_504_597))).toBe(true);
+  });
+
+  test('is opened once, as the last release that has it left it', () => {
+    const other = ring('{"kind":"boot","until":5}');
+    const ringOf = (release: string) => (release === 'second' ? other : earlier);
+    expect(lastOfEachFormat(['first', 'second', 'third'], ringOf)).toEqual(['second', 'third']);
   });
 
   test.each([

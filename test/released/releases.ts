@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { withDifferences } from './differences.ts';
 import { readFiles, subfolder, textOf, type Files } from './host-files.ts';
 import { linesIn } from './sandbox.ts';
+import { lastOfEachFormat } from './stored-format.ts';
 import { readTranscript, type Entry } from './transcript.ts';
 
 export const RELEASE_TABLE = join(import.meta.dirname, 'releases.txt');
@@ -46,11 +47,18 @@ export const readOf = (release: string, name: string): string => textOf(recordin
 export const storedRings = ['state', 'database', 'applied'] as const;
 type StoredRing = (typeof storedRings)[number];
 
-/** The releases that have changed a folder. For a stored ring, that is one release for each format. */
+/** The releases that have changed a folder. */
 export const releasesWith = (folder: StoredRing | 'configurations'): readonly string[] =>
   releases.filter((release) => existsSync(join(folderOf(release), folder)));
 
-/** The part `all-releases` of `test:release` sets this, and so runs what takes too long for CI. */
+/** One release for each format of a stored ring. Some releases have kept their ring although a later one has the same format. */
+export const formatsOf = (folder: StoredRing): readonly string[] =>
+  lastOfEachFormat(releasesWith(folder), (release) => filesOf(release, folder));
+
+export const oldestAndNewest = (formats: readonly string[]): readonly string[] =>
+  formats.filter((format) => format === formats[0] || format === formats.at(-1));
+
+/** The gate sets this. It adds a ring on every stored format, and all lines on the oldest one, to what CI runs. */
 export const testsAllReleases = Boolean(process.env['GEOBOOTH_ALL_RELEASES']);
 
 /** `name`: the lines without a daemon, those of a running ring, or those of the ring file. */

@@ -95,16 +95,19 @@ const formats = releasesWith('state');
 const formatOf = (release: string): string | undefined =>
   releases.slice(0, releases.indexOf(release) + 1).findLast((one) => formats.includes(one));
 
-/** A line runs once, on the newest format, unless it uses the stored files. The part `all-releases` runs each on its own format. */
-const ringFor = (release: string, line: string): string | undefined =>
-  testsAllReleases || usesStoredFiles(line) ? formatOf(release) : formats.at(-1);
+/** A line runs on the newest format, or on its own if it uses the stored files. The gate also runs all lines of the oldest format on that one. */
+function runsOn(format: string, release: string, line: string): boolean {
+  const isOwn = format === formatOf(release);
+  if (usesStoredFiles(line)) return isOwn;
+  return format === formats.at(-1) || (testsAllReleases && isOwn && format === formats[0]);
+}
 
 /** Runs the lines and requests of the last release that has this format. */
 async function ask(ring: OpenedRing, format: string): Promise<Observed> {
   const last = releases.findLast((release) => formatOf(release) === format) ?? format;
   const asked = entriesOf(last, 'ring')
     .map(textOf)
-    .filter((line) => ringFor(last, line) === format);
+    .filter((line) => runsOn(format, last, line));
   const requests = asked.filter((line) => /^[A-Z]/.test(line));
   const lines = asked.filter((line) => /^(?:geo|booth)/.test(line));
   return requests.length === 0
@@ -176,7 +179,7 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
     }
 
     const isAskedHere = (other: string, entry: Entry): boolean =>
-      ringFor(other, textOf(entry)) === release;
+      runsOn(release, other, textOf(entry));
     test.each(
       releases.filter((other) =>
         entriesOf(other, 'ring').some((entry) => isAskedHere(other, entry)),

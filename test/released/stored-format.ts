@@ -11,8 +11,8 @@ const masked = (text: string): string =>
     .replaceAll(/[\w+/=-]{20,}/g, (word) => (/[A-Z].*[A-Z]/.test(word) ? '*' : word))
     .replaceAll(/(?<![a-z\d])(?:[a-f\d]{8,}|\d+(?:\.\d+)?)/gi, '*');
 
-/** Values that say how the rest of a record is read. */
-const kinds = /"(?:format|version|kind|event|about|purpose|step)": ?(?:"[^"]*"|\d+)/g;
+/** Values that say how the rest of a record is read. A long number is a time, like the `version` in access.json. */
+const kinds = /"(?:format|version|kind|event|about|purpose|step)": ?(?:"[^"]*"|\d{1,3}\b)/g;
 const isKind = (fact: string): boolean => /^\S+ kind "/.test(fact);
 
 /** null: the text is no JSON object or list. */
@@ -55,10 +55,23 @@ const formatOf = (ring: Files): ReadonlySet<string> =>
   );
 
 /** Whether `ring` has the same files and fields as `earlier`, and no other kind of record. It may lack an event that happened there. */
-export function isSameFormat(ring: Files, earlier: Files): boolean {
-  const [own, known] = [formatOf(ring), formatOf(earlier)];
-  return (
-    [...own].every((fact) => known.has(fact)) &&
-    [...known].every((fact) => own.has(fact) || isKind(fact))
-  );
+export const isSameFormat = (ring: Files, earlier: Files): boolean =>
+  isCoveredBy(formatOf(ring), formatOf(earlier));
+
+const isCoveredBy = (own: ReadonlySet<string>, known: ReadonlySet<string>): boolean =>
+  [...own].every((fact) => known.has(fact)) &&
+  [...known].every((fact) => own.has(fact) || isKind(fact));
+
+/** Leaves out each release whose ring has the same format as that of a later one. */
+export function lastOfEachFormat(
+  releases: readonly string[],
+  ringOf: (release: string) => Files,
+): readonly string[] {
+  const rings = releases.map((release) => ({ release, format: formatOf(ringOf(release)) }));
+  return rings
+    .filter(
+      ({ format }, index) =>
+        !rings.slice(index + 1).some((later) => isCoveredBy(format, later.format)),
+    )
+    .map(({ release }) => release);
 }
