@@ -56,7 +56,7 @@ export const tiers = {
     oracles: { folder: 'test/interop/oracles', workers: '100%' },
     processes: { folder: 'test/processes', workers: 3, maxConcurrency: 3 },
     timing: { folder: 'test/bench/timing', workers: 1 },
-    chaos: { folder: 'test/processes/chaos', workers: 1, maxConcurrency: 4 },
+    chaos: { folder: 'test/processes/chaos', workers: 1, maxConcurrency: 3 },
     soak: { folder: 'test/processes/soak', workers: 1 },
     pictures: { folder: 'test/processes/pictures', workers: 1 },
     interop: { folder: 'test/interop', workers: 3 },

@@ -59,6 +59,8 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     // Nothing can have been measured by now.
     expect(site.log().find(({ event }) => event === 'cluster-capacity')?.message).toContain(says);
 
+    // The first request over HTTP blocks a daemon, which must not happen while it has leases to renew.
+    for (const member of [1, 2]) await ring.get(member, `/tickets/${TICKET}/explain`);
     for (const name of others.slice(0, 20)) await grantAt(ring, 1, name);
     const oneMore = await geo(`booth ticket grant ${TICKET} ${ring.addressOf(1)}`);
     expect(oneMore, site.output()).toMatchObject({
