@@ -101,7 +101,7 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo booth on a Pacemaker site', ()
     writeFileSync(at('cib.xml'), cib().replace('id="T"', forMove));
     expect(await booth('ticket standby T')).toMatchObject({ code: 0 });
     expect(cib()).toMatch(/<ticket_state id="T"[^>]* standby="true"/);
-    expect(cib(), 'no move ends what an operator wants').not.toContain('standby-for-move');
+    expect(cib(), 'no move ends what an operator wants').toContain('standby-for-move="false"');
     expect(await booth('ticket unstandby T')).toMatchObject({ code: 0 });
     expect(cib()).toMatch(/<ticket_state id="T"[^>]* standby="false"/);
     expect((await booth('ticket standby U')).text).toContain('[booth-ticket-not-in-cib]');
