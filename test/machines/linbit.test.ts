@@ -25,10 +25,7 @@ nodelist {
   }
 }`;
 
-/**
- * Pacemaker's tools and the agents start many processes, so all that calls them is rare: the renewals, each of which makes Pacemaker
- * plan again, and the monitors, of which Pacemaker's site would otherwise get one for the stopped file system every 11 s.
- */
+/** Pacemaker plans again after each renewal, and the agent is a large shell script, so renewals and monitors are rare. */
 const ringFile = withoutDrbd
   .replace(
     /expire: [^]*retries: 3/,
@@ -36,7 +33,6 @@ const ringFile = withoutDrbd
       '\n    ',
     ),
   )
-  .replace(/monitor: ({.*?})/, 'monitor: [$1, { interval: 61s, timeout: 60s, role: Stopped }]')
   .replace(
     '    resources:\n',
     `    resources:
