@@ -87,7 +87,9 @@ describeWith(needs, 'nights of a member by itself', () => {
     expect(list.text).toBe(`ticket: ${TICKET}, leader: NONE\n`);
     const { code, stderr } = await synced;
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^Error: nothing was sent: this host is cut off from all other members/);
+    expect(stderr).toMatch(
+      /^Error: nothing was sent: this host is cut off from all other members/m,
+    );
     expect(stderr.match(/no connection within 5 s/g)).toHaveLength(2);
     const granted = grant();
     await ring.member(1).waitForOutput(/"grant-requested"(?:[^]*"grant-requested")/);
