@@ -48,8 +48,8 @@ async function endGroup(group) {
   return { processorMs, isEmpty };
 }
 
-/** Appends the output to the file `log`. Nothing that the command has started outlives it. */
-export async function runIsolated(command, { env, log, signal, isBackground = false }) {
+/** Appends the output to the file `log`. Nothing that the command has started outlives it. Its temporary files are in memory unless `isOnDisk`. */
+export async function runIsolated(command, { env, log, signal, isBackground, isOnDisk }) {
   const groups = groupsMount();
   const folder = mkdtempSync(join(tmpdir(), 'gb-'));
   const group = join(groups, basename(folder));
@@ -60,7 +60,7 @@ export async function runIsolated(command, { env, log, signal, isBackground = fa
   const isolate = join(import.meta.dirname, 'isolate');
   const child = spawn(
     'unshare',
-    ['--mount', isolate, groups, group, folder, niceness, ...command],
+    ['--mount', isolate, groups, group, isOnDisk ? '' : folder, niceness, ...command],
     {
       env: { ...process.env, NO_COLOR: '1', GEOBOOTH_REQUIRE_ALL: '1', ...env },
       stdio: ['ignore', output, output],

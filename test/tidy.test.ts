@@ -277,6 +277,11 @@ describe('tests', () => {
     expect(run).toEqual(Object.keys(tiers.ci));
   });
 
+  test('the test guide describes every part of the gate', () => {
+    const guide = read('test/README.md');
+    expect(parts.filter(({ name }) => !guide.includes(`| \`${name}\` |`))).toEqual([]);
+  });
+
   test('the gate runs every suite', () => {
     const names = parts.map(({ name }) => name);
     expect(names).toEqual(expect.arrayContaining(Object.keys({ ...tiers.ci, ...tiers.release })));

@@ -1,5 +1,4 @@
 // The parts of the gate. schedule.mjs explains `cores`, and `installs` names groups of .ci/install.
-import { tiers } from '../../test/tiers.mjs';
 import { onShippedNode, pathWith } from '../prepare.mjs';
 
 const npmRun = (script, ...args) => ['npm', 'run', '--silent', script, '--', ...args];
@@ -17,6 +16,27 @@ const inBackground = (name, ...commands) => ({ name, cores: 'background', comman
 /** The suites of test/tiers.mjs with their `cores`. The long ones come first, so that none is left alone at the end. */
 const suites = {
   timing: 'alone',
+  tuned: 'alone',
+  machines: 1.6,
+  postgres: 1,
+  processes: 1,
+  hosts: 1,
+  apply: 0.8,
+  advice: 0.6,
+  evidence: 0.5,
+  edits: 0.4,
+  released: 1.5,
+  slow: 1.5,
+  chapter: 0.7,
+  pacemaker: 0.7,
+  smoke: 0.8,
+  chaos: 0.5,
+  rings: 0.7,
+  witness: 0.3,
+  interop: 0.7,
+  soak: 0.8,
+  packages: 0.8,
+  pictures: 0.7,
   seeds: 'background',
   fuzz: 'background',
   oracles: 'background',
@@ -36,7 +56,7 @@ export const parts = [
   onNode('node-22', pathWith('/opt/node-22/bin'), 'node-22'),
   onNode('node-24', onShippedNode),
   { ...inBackground('sources', ['.ci/check-sources']), installs: ['ci'] },
-  ...Object.keys({ ...tiers.release, ...tiers.ci }).map((name) => suite([name, suites[name] ?? 1])),
+  ...Object.entries(suites).map(suite),
   inBackground('mutants', npmRun('sim:mutants')),
   inBackground(
     'explore',

@@ -13,6 +13,7 @@ export async function runPart({ name, commands, env, cores }, { log, limitMs, in
       log,
       signal,
       isBackground: cores === 'background',
+      isOnDisk: cores === 'alone',
     });
     processorMs += ran.processorMs;
     if (!ran.isPassed) result = 'failed';

@@ -45,7 +45,7 @@ const tests = (name, files, ...options) => ({
   name,
   unit: 'tests',
   command: (seed) => [
-    ...['env', `GEOBOOTH_SEED=${seed}`],
+    ...['env', `GEOBOOTH_SEED=${seed}`, 'GEOBOOTH_SOAK_ROUNDS=30'],
     ...['node_modules/.bin/vitest', 'run', ...files, ...options],
   ],
   passedIn: (output) => Number(/^ *Tests .*?(\d+) passed/m.exec(output)?.[1] ?? 0),
@@ -62,7 +62,14 @@ export const computed = () => [
   simulation(null, 40),
   parsers,
   tests('properties', testsWith('fc.assert(')),
+  tests('simulator, copies, predictions and changes', ['test/seeds/drawn/']),
+  tests('oracles', ['test/interop/booth-files.test.ts', 'test/interop/oracles/cib-faults.test.ts']),
 ];
 
 export const withDaemons = () =>
-  testsWith('playOrdeal(').map((file) => tests(file.replace(/^test\/|\.test\.ts$/g, ''), [file]));
+  [
+    ...testsWith('playOrdeal('),
+    'test/processes/chaos/schedules.test.ts',
+    'test/processes/crash.test.ts',
+    'test/processes/soak/',
+  ].map((file) => tests(file.replace(/^test\/|\.test\.ts$|\/$/g, ''), [file]));

@@ -6,7 +6,12 @@ import { createLab, type Lab } from '../lab/lab.ts';
 import { startMariadbClient, type MariadbClient } from '../lab/mariadb-client.ts';
 import type { Subject } from '../lab/ordeal.ts';
 import { readinessAt, summaryOf } from '../lab/until.ts';
-import { longestClaimWithoutCommitMs, watchStatus, type Claim } from '../lab/writes.ts';
+import {
+  longestClaimWithoutCommitMs,
+  watchStatus,
+  type Claim,
+  twoWritersMs,
+} from '../lab/writes.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { consoleOf, withKernel } from './machine.ts';
 import { inContainer, MEMBERS } from './rings.ts';
@@ -103,6 +108,9 @@ async function settle(
   const [, name = '', next = ''] = /^shop up at (\w+).*?; next: (\w+)/.exec(status) ?? [];
   await ledger.nextCommit([lab.host(name).address]);
   await expectStopped(lab.host(next));
+  // DRBD must fail the suspended writes of a former holder, so even one that it acknowledges late is too many.
+  const byAnswer = ledger.writes().map((write) => ({ ...write, startMs: write.endMs }));
+  expect(twoWritersMs(byAnswer), 'milliseconds with two servers that answer').toBe(0);
   const greenMs = longestClaimWithoutCommitMs(
     ledger.writes(),
     claims.filter(({ answer }) => answer),

@@ -33,8 +33,8 @@ export const runSchedule = async (schedule: Schedule): Promise<readonly Overlap[
     const evidence = { ...ring.evidence(), outages };
     problems.unshift(...findViolations(evidence));
     if (problems.length === 0) return findOverlaps(evidence);
-    const faults = schedule.planned.map(({ number }) => number).join();
-    const command = `To repeat it: GEOBOOTH_SEED=${schedule.seed} GEOBOOTH_FAULTS=${faults} npx vitest run --project chaos schedules`;
+    const faults = schedule.planned.map(({ number }) => number).join(';');
+    const command = `To repeat it: GEOBOOTH_SEED=${schedule.seed} GEOBOOTH_FAULTS="${faults}" npx vitest run --project chaos schedules`;
     throw new Error([...problems, command, describeSchedule(schedule), ring.timeline()].join('\n'));
   } finally {
     await ring.close();

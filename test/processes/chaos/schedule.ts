@@ -78,7 +78,7 @@ export const drawSchedule = (seed: number): Schedule => {
 /** Keeps only the faults with the numbers in a list such as `2,5,6`. An empty list keeps all. */
 export function withFaults(schedule: Schedule, list: string): Schedule {
   if (list === '') return schedule;
-  const numbers = list.split(',').map(Number);
+  const numbers = list.split(';').map(Number);
   const planned = schedule.planned.filter(({ number }) => numbers.includes(number));
   if (planned.length === new Set(numbers).size) return { ...schedule, planned };
   throw new Error(

@@ -1,4 +1,4 @@
-// Plays a fixed set of schedules. GEOBOOTH_SEED=N plays the schedule of that seed instead, and GEOBOOTH_FAULTS=2,5 then plays
+// Plays a fixed set of schedules. GEOBOOTH_SEED=N plays the schedule of that seed instead, and GEOBOOTH_FAULTS="2;5" then plays
 // only the faults with these numbers.
 import { afterAll, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
@@ -58,8 +58,8 @@ test.each([3, 5])('the fixed schedules have every kind of fault in rings of %i',
 
 test('a list of numbers selects faults, which keep their numbers and their times', () => {
   const whole = drawSchedule(1);
-  expect(withFaults(whole, '4,2').planned).toEqual([whole.planned[1], whole.planned[3]]);
-  expect(() => withFaults(whole, '2,99')).toThrow('must list numbers from 1 to');
+  expect(withFaults(whole, '4;2').planned).toEqual([whole.planned[1], whole.planned[3]]);
+  expect(() => withFaults(whole, '2;99')).toThrow('must list numbers from 1 to');
 });
 
 describeWith([...needsOfHosts, 'faketime'], 'real daemons under a seeded schedule', () => {

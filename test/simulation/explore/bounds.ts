@@ -1,4 +1,4 @@
-/** The ring that is explored, and the limits of the search. `test/README.md` repeats them. */
+/** The ring that is explored, and the limits of the search. `test/simulation/README.md` repeats them. */
 import { assert } from '../../../core/base/assert.ts';
 import type { RingMember, TicketConfig } from '../../../core/ring/config/model.ts';
 import { ringConfig } from '../../../site/simulation/ring-config.ts';

@@ -46,8 +46,8 @@ const sentences: Readonly<Record<string, string>> = {
 
 /** The sentence and where the checker is; for one without a sentence the place alone. */
 export function brokenRule(checker: string): string {
-  if (checker === 'database') return 'see the checks of a database in test/README.md';
-  if (checker === 'drbd') return 'see the checks of DRBD in test/README.md';
+  if (checker === 'database') return 'see the checks of a database in test/simulation/README.md';
+  if (checker === 'drbd') return 'see the checks of DRBD in test/simulation/README.md';
   const sentence = sentences[checker];
   const place = `test/simulation/checkers/${checker}.ts`;
   return sentence === undefined ? place : `${sentence}\n  judged by ${place}`;
