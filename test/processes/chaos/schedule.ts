@@ -82,7 +82,7 @@ export function withFaults(schedule: Schedule, list: string): Schedule {
   const planned = schedule.planned.filter(({ number }) => numbers.includes(number));
   if (planned.length === new Set(numbers).size) return { ...schedule, planned };
   throw new Error(
-    `GEOBOOTH_FAULTS must list numbers from 1 to ${schedule.planned.length}, separated by commas, not "${list}"`,
+    `GEOBOOTH_FAULTS must list numbers from 1 to ${schedule.planned.length}, separated by semicolons, not "${list}"`,
   );
 }
 
