@@ -1,4 +1,4 @@
-// Tries trials with new seeds until the time is over, and keeps the output of each failure.
+// Tries trials with new seeds until the deadline, and keeps the output of each failure.
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { faultsIn, reduce } from './reduce.mjs';

@@ -230,7 +230,7 @@ describeWith(['linux', 'geobooth-build'], 'a move', () => {
     },
   );
 
-  scenario('home, once a failover is over', times, async (ring) => {
+  scenario('back to the preferred site after a failover', times, async (ring) => {
     await ring.killDaemon(1);
     await ring.untilRunning(2);
     prefer(ring, 'after-stable 3s');

@@ -77,7 +77,7 @@ describeWith(needs, 'a host that joins', () => {
     ['TCP', joiner, 'tcp dport 9929 reject'],
     ['UDP', joiner, 'udp dport 9929 drop'],
     ['UDP at the other host', inviter, 'udp dport 9929 drop'],
-  ] as const)('is told of a closed port: %s', async (_, host, rule) => {
+  ] as const)('reports a closed port: %s', async (_, host, rule) => {
     await hosts.say(host, blocked(rule));
     expect(await join(invitation)).toEqual(['port-closed']);
     await hosts.say(host, 'nft flush ruleset');
@@ -126,7 +126,7 @@ describeWith(needs, 'a host that joins', () => {
     expect(await traces()).toBe(before);
   });
 
-  test('is told of an invitation that is used up, or expired', async () => {
+  test('reports an invitation that was used or has expired', async () => {
     await hosts.say(joiner, 'geo booth stop && geo booth disable && geo booth destroy');
     expect(await join(invitation)).toEqual(['invitation-used']);
     await invite();
