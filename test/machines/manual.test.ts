@@ -37,8 +37,8 @@ describeWith(['root', 'user-mode-linux'], 'the page on DRBD', () => {
     expect(await paris.say('cat /etc/drbd.d/r0.res; drbdsetup show r0')).not.toMatch(/fenc/);
     await untilStatus(scene.lab, /UNPROTECTED: lyon is (?:\S+ \w+ )?behind/);
     await paris.say('printf /bin/true >/sys/module/drbd/parameters/usermode_helper');
-    const { stdout } = await paris.run('geo drbd protect shop r0 --dry-run');
-    await paris.say(/run: (printf .*) \[drbd-settings\]/.exec(stdout)?.[1] ?? expect.fail(stdout));
+    const { stderr } = await paris.run('geo drbd protect shop r0 --dry-run');
+    await paris.say(/run: (printf .*) \[drbd-settings\]/.exec(stderr)?.[1] ?? expect.fail(stderr));
     await type(scene, 'Start the service');
     await expectNoHarm(scene);
     expect([await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')]).toEqual([
