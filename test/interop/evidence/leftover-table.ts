@@ -116,11 +116,12 @@ geo resource create svc ocf:test:faulty ${service.parameters} op start timeout=$
     await waitUntil('three answers', async () => Number(await say(asker, news)) >= 3, PATIENCE);
     expect(await answers()).toEqual(expected);
   };
+  // The probes and validations at a standby run the server's program too, with the option -t or -V.
   const left = async (site: string) =>
     (
       await say(
         site,
-        `pgrep -lr RSDT -x '${service.processes}'; pgrep -af '[r]un/svc/stopped'; true`,
+        `pgrep -ar RSDT -x '${service.processes}' | grep -Ev ' -[tV]( |$)'; pgrep -af '[r]un/svc/stopped'; true`,
       )
     ).trim();
   const move = (to: string) =>
