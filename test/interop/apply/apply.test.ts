@@ -178,7 +178,7 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
 
   test('a service that was started by hand is stopped only with --force', async () => {
     await hosts.say(lyon, 'touch /run/by-hand');
-    ring.save(withResource('extra', 'x, state: /run/by-hand'));
+    ring.save(withResource('found', 'x, state: /run/by-hand'));
     expect((await ring.apply(paris, '', 1)).codes).toEqual(['apply-interrupts']);
     await hosts.say(lyon, 'test -e /run/by-hand');
     expect((await ring.apply(paris, '--force')).services).toMatchObject([{ level: 'protected' }]);
