@@ -1,5 +1,4 @@
 /** The advice for a ring that is not called `booth`, from its first grant on. */
-import { admit } from '../../lab/ring.ts';
 import { testWith } from '../../support/requirements.ts';
 import { addresses, arbitrator, labNeeds, one, sites, two } from '../chapter/hosts.ts';
 import { CREATE, hostsOfTest, TIMES } from '../chapter/service-ring.ts';
@@ -17,7 +16,10 @@ testWith(labNeeds, 'the advice acts on the ring that it is about', async () => {
     one,
     `geo booth setup --name shop sites ${addresses[one]} ${addresses[two]} arbitrators ${addresses[arbitrator]} tickets db ${TIMES}`,
   );
-  for (const host of [two, arbitrator]) await admit(hosts, one, host, `--name shop ${host}`);
+  for (const host of [two, arbitrator]) {
+    const join = await say(one, `geo invite --name shop ${addresses[host]} 2>/dev/null`);
+    await say(host, join.replace(/^sudo /, ''));
+  }
   for (const site of sites) await say(site, `${CREATE} --name shop`);
 
   await followAdvice(lab, arbitrator, {
