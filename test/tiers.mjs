@@ -50,6 +50,8 @@ export const tiers = {
       folder: 'test/seeds',
       workers: '100%',
       isolate: false,
+      // The longest seeds need most of a minute, and get only a small share of the processor beside the labs.
+      testTimeout: 3_600_000,
       first: ['kept-seeds', 'apply-steps', 'kept-plans'],
     },
     fuzz: { folder: 'test/fuzz', workers: 1 },

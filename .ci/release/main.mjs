@@ -10,8 +10,8 @@ import { formatResults, resultsIn } from './results.mjs';
 import { runPart } from './run-part.mjs';
 import { schedule } from './schedule.mjs';
 
-/** It only ends a part that hangs. */
-const LIMIT_MS = 90 * 60_000;
+/** It only ends a part that hangs. One in the background may last nearly as long as the gate. */
+const LIMIT_MS = 150 * 60_000;
 const SHOWN_LINES = 150;
 const names = parts.map(({ name }) => name);
 const usage = `Usage: npm run test:release [PART...]

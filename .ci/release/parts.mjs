@@ -13,7 +13,10 @@ const onNode = (name, env, ...installs) => ({
 
 const inBackground = (name, ...commands) => ({ name, cores: 'background', commands });
 
-/** The suites of test/tiers.mjs with their `cores`. The long ones come first, so that none is left alone at the end. */
+/**
+ * The suites of test/tiers.mjs with their `cores`. The long ones come first, so that none is left alone at the end. More labs at once
+ * would take longer, because the daemons of a lab use the processor all the time.
+ */
 const suites = {
   timing: 'alone',
   tuned: 'alone',
@@ -55,12 +58,13 @@ export const parts = [
   onNode('own-node', {}),
   onNode('node-22', pathWith('/opt/node-22/bin'), 'node-22'),
   onNode('node-24', onShippedNode),
-  { ...inBackground('sources', ['.ci/check-sources']), installs: ['ci'] },
-  ...Object.entries(suites).map(suite),
-  inBackground('mutants', npmRun('sim:mutants')),
+  // It has only one thread, so a core would be idle if it came last.
   inBackground(
     'explore',
     npmRun('explore', '--faults', '3'),
     npmRun('explore', '--faults', '3', '--short-lease'),
   ),
+  { ...inBackground('sources', ['.ci/check-sources']), installs: ['ci'] },
+  ...Object.entries(suites).map(suite),
+  inBackground('mutants', npmRun('sim:mutants')),
 ].map((part) => ({ installs: [], env: onShippedNode, ...part }));
