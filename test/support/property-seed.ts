@@ -5,4 +5,5 @@ const seed = process.env['GEOBOOTH_SEED'] ?? '1';
 if (!/^-?\d{1,10}$/.test(seed))
   throw new Error(`GEOBOOTH_SEED must be an integer of up to ten digits, not "${seed}"`);
 
-fc.configureGlobal({ seed: Number(seed) });
+// Without the second option, fast-check draws at most ten elements, whatever `maxLength` a test names.
+fc.configureGlobal({ seed: Number(seed), defaultSizeToMaxWhenMaxSpecified: true });

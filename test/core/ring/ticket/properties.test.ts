@@ -383,7 +383,7 @@ test('any sequence of inputs at a site keeps every word that was said', () => {
         if (run.state.lease !== null) roles.add('lease');
       }
     }),
-    { numRuns: 1000 },
+    { numRuns: 600 },
   );
   // The sequences must reach every role and every command, or they would show little.
   expect([...roles].sort()).toEqual(['candidate', 'follower', 'init', 'leader', 'lease']);
