@@ -43,9 +43,13 @@ const hangingReplacement = byCommand(
   `for _ in {1..500}; do ${READ_STATE}; [ $verdict = starting ] && break; sleep 0.2; done; [ $verdict = starting ] && kill -STOP $pid`,
 );
 
-const splitBrain = byCommand(
-  standby,
-  'dmesg --clear && drbdadm primary --force r0 && drbdadm secondary r0',
+const splitBrain = inTurn(
+  // DRBD refuses the promotion until this site, too, has noticed the broken link.
+  (stage) =>
+    until('the standby to lose the connection', () =>
+      hostOf(standby, stage).say('drbdadm cstate r0 | grep WFConnection'),
+    ),
+  byCommand(standby, 'dmesg --clear && drbdadm primary --force r0 && drbdadm secondary r0'),
 );
 const settlesSplitBrain: Step = (stage) =>
   until('DRBD to settle the split brain', () =>
