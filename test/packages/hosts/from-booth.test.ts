@@ -104,7 +104,7 @@ test('nor does the restart of an upgrade', async () => {
   await untilRenewed(judge, NORTH);
   expect(await active.say('pidof boothd')).not.toBe(daemon);
   const removal = await active.run('dpkg --remove --force-depends geobooth');
-  expect(removal.stderr).toContain('Pacemaker runs the daemon');
+  expect(removal.stderr).toContain('not removed, because Pacemaker runs the daemon');
   expect(await stops()).toBe(0);
 });
 
