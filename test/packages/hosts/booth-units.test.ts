@@ -25,6 +25,8 @@ test('it cannot be removed while Pacemaker runs the daemon', async () => {
   await say('dpkg --purge booth && systemctl stop booth@one');
   await say('systemd-run --unit=pacemaker /usr/sbin/boothd daemon -S -c one');
   await until(host, 'booth status -c one');
-  await expect(say('apt-get remove --yes geobooth')).rejects.toThrow('Pacemaker runs the daemon');
+  await expect(say('apt-get remove --yes geobooth')).rejects.toThrow(
+    'not removed, because Pacemaker runs the daemon',
+  );
   await say('booth status -c one && systemctl stop pacemaker && apt-get remove --yes geobooth');
 });
