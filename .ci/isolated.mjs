@@ -18,7 +18,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 /** How long a command may clean up after SIGTERM, and how long its processes may take to die. */
 const GRACE_MS = 10_000;
-/** Such a command gets a third of what one with real timers gets. With a tenth, its tests come close to their time limits. */
+/** Such a command gets a third of what one with real timers gets. With a tenth, its tests can exceed their time limits. */
 const BACKGROUND_NICENESS = 5;
 
 /** Throws if commands cannot be isolated here. */

@@ -50,7 +50,7 @@ export const tiers = {
       folder: 'test/seeds',
       workers: '100%',
       isolate: false,
-      // The longest seeds need most of a minute, and get only a small share of the processor beside the labs.
+      // Beside the labs, a long seed gets only a small share of the processor.
       testTimeout: 3_600_000,
       first: ['kept-seeds', 'apply-steps', 'kept-plans'],
     },

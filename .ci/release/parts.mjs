@@ -14,8 +14,8 @@ const onNode = (name, env, ...installs) => ({
 const inBackground = (name, ...commands) => ({ name, cores: 'background', commands });
 
 /**
- * The suites of test/tiers.mjs with their `cores`. The long ones come first, so that none is left alone at the end. More labs at once
- * would take longer, because the daemons of a lab use the processor all the time.
+ * The suites of test/tiers.mjs with their `cores`. The long ones come first, so that none is left alone at the end. Few labs run at
+ * once, because the daemons of a lab use the processor even while it waits.
  */
 const suites = {
   timing: 'alone',

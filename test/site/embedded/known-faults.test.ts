@@ -29,7 +29,7 @@ test.fails('the same holds if it has the name of a deleted resource', () => {
 
 test.fails('a monitor with role=Stopped succeeds while its resource is stopped', () => {
   const monitor = '<op id="m" name="monitor" interval="3s" role="Stopped"/>';
-  // A stop that ends would be repeated without an end.
+  // The stop hangs, because the site would otherwise repeat it forever.
   const host = boot(standbyWith(monitor), { hanging: ['stop web'] });
   pass(host, 10_000);
   expect(host.calls).toEqual([]);
