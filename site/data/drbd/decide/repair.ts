@@ -47,8 +47,10 @@ export function stepRepair(
   isDoomed: boolean,
 ): RepairStep {
   const { drbd, isRepairing } = facts;
-  if (drbd === null || isRepairing || (drbd.isPrimary && isDoomed))
-    return { memory: before, repair: null };
+  // The agent that brings DRBD up again attaches and connects it, and fails if a repair that is overdue comes first.
+  if (drbd === null)
+    return { memory: { ...before, attachAtMs: null, connectAtMs: null }, repair: null };
+  if (isRepairing || (drbd.isPrimary && isDoomed)) return { memory: before, repair: null };
   const attach = stepAttach(before, drbd, facts);
   return attach.repair === null ? stepConnect(attach.memory, drbd, facts) : attach;
 }

@@ -11,7 +11,7 @@ import type { DrbdState } from '../../../../site/data/drbd/decide/state.ts';
 import { afterStored, stepKeeper } from '../../../../site/data/drbd/decide/step.ts';
 
 interface Situation extends Partial<Omit<KeeperFacts, 'drbd' | 'ring'>> {
-  drbd?: Partial<DrbdState>;
+  drbd?: Partial<DrbdState> | null;
   ring?: Partial<RingRecord> | null;
   other?: Partial<Site>;
 }
@@ -40,21 +40,24 @@ const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
   unreadable: null,
   attachFailure: null,
   failures: [],
-  drbd: {
-    isPrimary: true,
-    suspension: null,
-    link: 'connected',
-    disk: 'UpToDate',
-    peerDisk: 'UpToDate',
-    hasData: true,
-    volumes: [],
-    sizeBytes: 100,
-    outOfSyncBytes: 0,
-    isResyncPaused: false,
-    isResyncSource: false,
-    pendingAt: null,
-    ...drbd,
-  },
+  drbd:
+    drbd === null
+      ? null
+      : {
+          isPrimary: true,
+          suspension: null,
+          link: 'connected',
+          disk: 'UpToDate',
+          peerDisk: 'UpToDate',
+          hasData: true,
+          volumes: [],
+          sizeBytes: 100,
+          outOfSyncBytes: 0,
+          isResyncPaused: false,
+          isResyncSource: false,
+          pendingAt: null,
+          ...drbd,
+        },
   ring:
     ring === null
       ? null
@@ -300,6 +303,16 @@ describe('a standby', () => {
     const at = (nowMs: number) => standby({ disk: 'Diskless' }, {}, { nowMs, attachFailure });
     expect(play(at(0), at(5000)).repair).toBe('attach');
     expect(play(at(0), at(5000), at(6000), at(15_000)).repair).toBe(repair);
+  });
+
+  test.each([
+    ['attach', { disk: 'Diskless' }],
+    ['connect', refused],
+  ] as const)('leaves the %s to an agent that has just brought DRBD up again', (repair, drbd) => {
+    const at = (nowMs: number) => standby(drbd, {}, { nowMs }, false);
+    const restart = [at(0), { ...at(2000), drbd: null }, at(10_000)];
+    expect(play(...restart).repair).toBeNull();
+    expect(play(...restart, at(14_000)).repair).toBe(repair);
   });
 
   test('keeps trying, and asks for no new copy, if DRBD refuses it although it gives way', () => {
