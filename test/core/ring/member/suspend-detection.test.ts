@@ -99,6 +99,16 @@ describe('a holder', () => {
     expect(leftMs(desk)).toBe(LEASE_MS);
   });
 
+  // docs/known-faults.md lists this fault.
+  test.fails('keeps its lease when it has only read the messages late', () => {
+    const desk = holder();
+    desk.wait(6000);
+    for (const from of ['B', 'C']) hear(desk, from, -900);
+    const beforeMs = leftMs(desk);
+    for (const from of ['B', 'C']) hear(desk, from, 0);
+    expect(leftMs(desk)).toBe(beforeMs);
+  });
+
   test('revokes for a newer holder whose heartbeat comes from the future, not for a copy of an old one', () => {
     const claim = { command: 'heartbeat', term: 4, validFor: 10 };
     const heard = (from: string, aheadMs: number, part = {}): number => {
