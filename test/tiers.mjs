@@ -83,6 +83,12 @@ export const tiers = {
       workers: 3,
       globalSetup: 'test/packages/hosts/shared-folder.ts',
     },
-    machines: { folder: 'test/machines', workers: 3, globalSetup: 'test/machines/image.ts' },
+    machines: {
+      folder: 'test/machines',
+      // Each holder needs a core. With less, it stalls for so long that it loses its lease.
+      workers: 2,
+      first: ['faults', 'manual', 'hosts'],
+      globalSetup: 'test/machines/image.ts',
+    },
   },
 };

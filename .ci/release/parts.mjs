@@ -20,7 +20,7 @@ const inBackground = (name, ...commands) => ({ name, cores: 'background', comman
 const suites = {
   timing: 'alone',
   tuned: 'alone',
-  machines: 1.5,
+  machines: 'alone',
   postgres: 1.5,
   processes: 1.5,
   hosts: 1.5,

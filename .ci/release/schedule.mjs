@@ -2,7 +2,7 @@
 
 /**
  * Calls `run` once for each part, in their order as far as they fit. A part's `cores` is what it uses on average, or else:
- * * `alone`: it measures time or rebuilds the programs, so it runs before the others, with nothing beside it and on the real disk.
+ * * `alone`: it measures time, needs every core or rebuilds the programs, so it runs before the others, with nothing beside it and on the real disk.
  * * `background`: it has no real timers, so it runs beneath the others at a low priority, one such part at a time.
  */
 export async function schedule(parts, { capacity, run }) {
