@@ -144,6 +144,8 @@ declareTable(['faketime', 'nft'], 'the advice for members', serviceLab(), {
   'the clock of this host is 20 minutes ahead': (ring) => ({
     problem: 'clock-skew',
     runs: 'chronyc',
+    // Until a second member has answered, this host cannot tell whose clock is wrong.
+    says: /they refuse its messages/,
     at: arbitrator,
     provoke: () => setClock(ring, arbitrator, 1200),
   }),
