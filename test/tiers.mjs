@@ -85,7 +85,7 @@ export const tiers = {
     },
     machines: {
       folder: 'test/machines',
-      // Each holder needs a core. With less, it stalls for so long that it loses its lease.
+      // Each holder gets a core, because one that stalls loses its lease.
       workers: 2,
       first: ['faults', 'manual', 'hosts'],
       globalSetup: 'test/machines/image.ts',

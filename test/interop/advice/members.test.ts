@@ -144,7 +144,7 @@ declareTable(['faketime', 'nft'], 'the advice for members', serviceLab(), {
   'the clock of this host is 20 minutes ahead': (ring) => ({
     problem: 'clock-skew',
     runs: 'chronyc',
-    // Until a second member has answered, this host cannot tell whose clock is wrong.
+    // Status may blame another member first. docs/known-faults.md lists that fault.
     says: /they refuse its messages/,
     at: arbitrator,
     provoke: () => setClock(ring, arbitrator, 1200),
