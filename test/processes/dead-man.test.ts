@@ -89,7 +89,7 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
     expectGivenAway(ring, 'SIGSTOP'),
   );
 
-  scenario('no guard, and no other site', { ...unhurried, prepare, asked: [3] }, async (ring) => {
+  scenario('no guard, and no other site', { ...unhurried, prepare }, async (ring) => {
     removeGuardProgram(ring);
     await ring.killDaemon(2);
     signalProcess(ring.guard(), 'SIGKILL');

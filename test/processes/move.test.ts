@@ -20,7 +20,7 @@ function scenario(
   run: (ring: ServiceRing) => Promise<void>,
 ): void {
   // Where nobody dies, no lease has to run out.
-  const whole = { expireMs: 30_000, acquireAfterMs: 1000, asked: [3], ...plan };
+  const whole = { expireMs: 30_000, acquireAfterMs: 1000, ...plan };
   test.concurrent(title, () => play(whole, (ring) => untilKnown(ring, 3).then(() => run(ring))));
 }
 
@@ -306,7 +306,7 @@ describeWith(['linux', 'geobooth-build'], 'a move', () => {
   );
 
   // Started again at once, it is back within its lease also on a busy machine.
-  const long = { ...times, expireMs: 30_000, asked: [1, 2, 3] };
+  const long = { ...times, expireMs: 30_000 };
   scenario('whose own daemon is killed at each step', long, (ring) =>
     killAtEachStep(ring, { carrier: (holder) => holder, victim: (holder) => holder }),
   );

@@ -76,12 +76,7 @@ async function expectPredicted(ring: ServiceRing, { outcome }: Row): Promise<voi
 describeWith(['linux', 'geobooth-build'], 'predictions of a failover', () => {
   test.concurrent.each(rows)('$state', async (row) => {
     const stops = [{ takesMs: 0, timeoutMs: 1000 }];
-    const ring = await startServiceRing({
-      expireMs: EXPIRE_MS,
-      stops,
-      asked: [1, 2, 3],
-      ...row.plan,
-    });
+    const ring = await startServiceRing({ expireMs: EXPIRE_MS, stops, ...row.plan });
     try {
       await row.make?.(ring);
       await expectPredicted(ring, row);

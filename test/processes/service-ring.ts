@@ -39,9 +39,7 @@ export interface ServicePlan extends RingPlan {
   readonly handler?: string;
   /** Changes the files before the members start. */
   readonly prepare?: (ring: Ring) => unknown;
-  /** The members whose HTTP interface is loaded before the grant. Loading it blocks a daemon for seconds on a busy machine. */
-  readonly asked?: readonly number[];
-  /** How the daemon of site 1 is started. */
+  /** Starts the daemon of site 1 in a mount namespace of its own, where its HTTP interface cannot be reached. */
   readonly firstSite?: (ring: Ring) => StartOptions;
 }
 
@@ -53,7 +51,6 @@ export async function startServiceRing(plan: ServicePlan): Promise<ServiceRing> 
   try {
     await ring.judge(async () => {
       await ring.startDaemons();
-      for (const member of plan.asked ?? []) await ring.get(member, `/tickets/${TICKET}/explain`);
       expect(await ring.operate('grant', 1)).toMatchObject({ outcome: 'done' });
       await ring.untilRunning(1);
       const isPromised = (member: number) => ring.member(member).record()['promise'] !== null;
@@ -231,6 +228,9 @@ function faultsOf(ring: Ring, { firstSite }: ServicePlan) {
     startDaemons: async (): Promise<void> => {
       await Promise.all(ring.members.map((member) => startDaemon(member)));
       await Promise.all(ring.members.map(ring.member).map(hasMemory));
+      // The first request loads the HTTP interface. On a busy machine that blocks a daemon for longer than a short lease.
+      const reachable = ring.members.slice(firstSite === undefined ? 0 : 1);
+      await Promise.all(reachable.map((member) => ring.ticketAt(member)));
     },
     killDaemon: (member = 1) => end(member, 'SIGKILL'),
     endDaemon: (member = 1) => end(member, 'SIGTERM'),

@@ -15,6 +15,8 @@ export async function switchTo(ring: ServiceRing, member: number, programs: stri
   await ring.startDaemon(member);
   // A member that cannot read its journal starts, too, but abstains.
   expect(ring.member(member).output()).not.toMatch(/"event":"(?:journal-|abstaining)/);
+  // As in `startDaemons`, this must not wait until a short lease depends on the member.
+  await ring.ticketAt(member);
 }
 
 /** The plan of a ring whose members all begin with these programs. */
