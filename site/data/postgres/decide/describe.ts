@@ -86,13 +86,17 @@ function walIn(round: KeeperRound): Pick<KeeperNote, 'wal' | 'answers'> {
 
 const recordsIn = ({
   data,
-}: KeeperRound): Pick<KeeperNote, 'losslessTimelines' | 'ownTimeline' | 'settings'> =>
+}: KeeperRound): Pick<
+  KeeperNote,
+  'losslessTimelines' | 'ownTimeline' | 'settings' | 'minCopies'
+> =>
   'fault' in data
     ? {}
     : {
         losslessTimelines: [...(data.losslessTimelines ?? [])],
         ownTimeline: data.ownTimeline,
         settings: data.settings?.offered ?? {},
+        minCopies: data.minCopies ?? 1,
       };
 
 function replyIn({ memory: { reply }, nowMs }: KeeperRound): Pick<KeeperNote, 'reply'> {

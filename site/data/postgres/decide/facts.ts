@@ -79,6 +79,8 @@ export interface Data {
   readonly isCleanPrimary: boolean;
   /** In postgresql.auto.conf. */
   readonly written: Waiting;
+  /** How many sites must have a commit before it is acknowledged; absent: 1. */
+  readonly minCopies?: number;
   /** The changes that this site has applied, and those of them that are still in force. */
   readonly settings?: Readonly<Record<'known' | 'offered', SharedSettings>>;
 }

@@ -101,6 +101,8 @@ export const KeeperNote = Type.Object({
   pendingRestart: Type.Array(Type.String()),
   /** Absent: its data is unusable, or its release is older than 0.8.0. */
   settings: Type.Optional(SharedSettings),
+  /** The `min-copies` that it has stored, and would enforce; absent: its data is unusable, or its release is older than 0.14.0. */
+  minCopies: Type.Optional(Type.Integer()),
   hasFullVolume: Type.Optional(Type.Boolean()),
   /** As it is on its disk; absent: its release knows no poolers. */
   poolers: Type.Optional(PoolerRecord),
