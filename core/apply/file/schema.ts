@@ -29,7 +29,7 @@ export const mapOf = <S extends TSchema>(
 const oneOrMore = <S extends TSchema>(item: S, description: string): TUnion<[S, TArray<S>]> =>
   Type.Union([item, Type.Array(item)], { description });
 
-const names = (description: string): TOptional<TUnion<[TString, TArray<TString>]>> =>
+export const names = (description: string): TOptional<TUnion<[TString, TArray<TString>]>> =>
   Type.Optional(oneOrMore(Type.String(), description));
 
 const Secret = closed(

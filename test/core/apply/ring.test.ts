@@ -146,6 +146,48 @@ describe('PostgreSQL', () => {
     expect(plan.codes).toEqual(codes);
   });
 
+  const having = (minCopies: number, slots: string[] = [], host = setUp) => ({
+    ...host,
+    servers: [{ ...host.servers[0], options: { minCopies, slots } }],
+  });
+
+  test.each([
+    ['min-copies: 2', having(1, [], fresh), ['primary', 'standby', 'options'], []],
+    ['slots: [a]', having(2), ['options'], []],
+    ['slots: []', having(1, ['a']), ['options'], []],
+    ['min-copies: 2, slots: [b, a]', having(2, ['a', 'b']), [], []],
+    ['', having(2, ['a']), [], []],
+    ['min-copies: 3', having(1), [], ['postgres-settings']],
+    ['max-lag: 1MB', having(2), [], ['postgres-settings']],
+    ['slots: a', setUp, [], ['postgres-settings']],
+  ])('the options { %s } (%#)', (keys, host, ...expected) => {
+    const plan = ringPlan(web(`start-at: paris, postgres: { ${keys} }`), [host, host], {
+      holders: { web: PARIS },
+      replacesData: true,
+    });
+    expect([plan.steps.flatMap(({ action }) => action.task?.job ?? []), plan.codes]).toEqual(
+      expected,
+    );
+  });
+
+  test('a minimum above the current sites is an interruption', () => {
+    const plan = ringPlan(web('postgres: { min-copies: 2 }'), [having(1), having(1)], {
+      holders: { web: PARIS },
+      behind: new Map([['web', [LYON]]]),
+    });
+    expect(plan.interruptions).toMatchObject([
+      { what: expect.stringContaining('stop the commits') },
+    ]);
+  });
+
+  test("the holder's options are exported", () => {
+    const survey = surveyed(wanted(MEMBERS), [having(1), having(2, ['a'])], { web: LYON });
+    expect(exportRing(survey, () => false).content.tickets.web.postgres).toMatchObject({
+      'min-copies': '2',
+      slots: ['a'],
+    });
+  });
+
   test('a change by hand to its resource shows', () => {
     const { root } = setMeta(
       setUp.root,

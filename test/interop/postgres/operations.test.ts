@@ -143,6 +143,11 @@ describeWith([...needs, ...programs], 'the page on running PostgreSQL', () => {
     expect(await json('geo postgres config db')).toMatchObject({ settings: [], clientRules: [] });
   });
 
+  test('Require several copies', async ({ task }) => {
+    expect(await type(task.name)).toContain('min-copies: 2');
+    expect(await json('geo postgres config db')).toMatchObject({ minCopies: 1 });
+  });
+
   test('a setting that the primary cannot write is taken back at the standby', async () => {
     const inTheWay = '/var/lib/postgresql/15/main/postgresql.auto.conf.geobooth-new';
     await hosts.say(one, `mkdir ${inTheWay}`);

@@ -12,6 +12,15 @@ import { kindOf } from '../../../../core/base/data-kind-name.ts';
 import { KILL_META } from '../../../../core/base/kill-target.ts';
 import { ServerSurvey, WantedDatabase } from '../documents/apply.ts';
 
+export interface Server {
+  readonly site: SurveyedMember;
+  readonly wanted: WantedDatabase;
+  readonly isSetUp: boolean;
+  /** Absent: its node does not answer, or is unknown. */
+  readonly host?: HostSurvey;
+  readonly found?: ServerSurvey;
+}
+
 const NAME = 'postgres';
 
 export const databaseId = (ticket: string): string => dataResourceId({ kind: NAME, ticket });

@@ -36,18 +36,11 @@ import {
   databaseResource,
   serversOf,
   wantedDatabases,
+  type Server,
 } from './databases.ts';
+import { planOptions } from './plan-options.ts';
 import { basicPolicy, withWish } from '../decide/access-policy.ts';
 import type { AccessWish } from '../documents/access.ts';
-
-interface Server {
-  readonly site: SurveyedMember;
-  readonly wanted: WantedDatabase;
-  readonly isSetUp: boolean;
-  /** Absent: its node does not answer, or is unknown. */
-  readonly host?: HostSurvey;
-  readonly found?: ServerSurvey;
-}
 
 /** Returns the tickets that the setup of a primary grants. */
 export const planDatabases = (input: PlanInput, plan: RingPlan): readonly string[] =>
@@ -78,6 +71,8 @@ export const planDatabases = (input: PlanInput, plan: RingPlan): readonly string
       input,
       plan,
     );
+    const main = source ?? holderFirst.find(({ found }) => found !== undefined);
+    if (main !== undefined) planOptions(servers, main, input, plan);
     return isNew ? ticket.name : [];
   });
 

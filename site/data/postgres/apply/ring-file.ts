@@ -4,7 +4,14 @@ import type { Static } from 'typebox';
 import { Check } from 'typebox/schema';
 import type { RingFileKind } from '../../../../core/apply/data-kind.ts';
 import type { Path } from '../../../../core/apply/file/read-yaml.ts';
-import { closed, mapOf, overrides, text, Value } from '../../../../core/apply/file/schema.ts';
+import {
+  closed,
+  mapOf,
+  names,
+  overrides,
+  text,
+  Value,
+} from '../../../../core/apply/file/schema.ts';
 import { overrideIn, valuesIn, type SiteScene } from '../../../../core/apply/file/wanted-site.ts';
 import { filterValues, withoutEmpty } from '../../../../core/apply/parts.ts';
 import { knownData } from '../../../../core/apply/ring/compare-sites.ts';
@@ -22,6 +29,7 @@ import type { WantedDatabase } from '../documents/apply.ts';
 import { databaseAt, databaseResource, serversOf } from './databases.ts';
 import { planDatabases } from './plan-databases.ts';
 import { basicPolicy, withWish } from '../decide/access-policy.ts';
+import { readOptions } from '../decide/options.ts';
 import type { AccessWish } from '../documents/access.ts';
 
 const serverFields = {
@@ -45,6 +53,8 @@ const FileDatabase = closed(
           'the standbys that a commit waits for: all, or with max-lag those in the location of the primary',
       }),
     ),
+    'min-copies': text('how many sites must have a commit before it is acknowledged; default: 1'),
+    slots: names('physical replication slots that exist at every site; []: none'),
     settings: mapOf(Value, 'settings of the servers at all sites; DEFAULT removes one'),
     'tls-ca': text(
       "the file with the authority of the servers' certificates, at each site; none removes it",
@@ -98,6 +108,7 @@ function readDatabase(
       scene.refuse([...path, key], `${key} must be an absolute path`);
   return {
     ticket,
+    ...readOwnOptions(written, (message) => scene.refuse(path, message)),
     ...readAccess(written, (message) => scene.refuse(path, message)),
     pgdata,
     waldir,
@@ -144,6 +155,16 @@ function readAccess(
   return Object.keys(access).length === 0 ? {} : { access };
 }
 
+function readOwnOptions(
+  { 'min-copies': copies, slots }: Static<typeof FileDatabase>,
+  refuse: (message: string) => void,
+): Pick<WantedDatabase, 'options'> {
+  if (copies === undefined && slots === undefined) return {};
+  const options = readOptions(copies, slots === undefined ? slots : [slots].flat().filter(Boolean));
+  if (!options.ok) refuse(options.error);
+  return options.ok ? { options: options.value } : {};
+}
+
 function exportDatabase(ticket: string, scene: Exporting): Fields {
   const sites = sitesOf(scene.survey);
   const servers = sites.map((site) => {
@@ -161,14 +182,18 @@ function exportDatabase(ticket: string, scene: Exporting): Fields {
   });
   scene.omissions.add(`the files postgresql.conf and pg_hba.conf of ${ticket}, and any poolers`);
   const settings = sites.flatMap(knownData).find((one) => one.ticket === ticket)?.settings ?? {};
-  const { access } =
+  const holder = scene.survey.holders.get(ticket);
+  const { access, options } =
     sites
+      .toSorted((a, b) => Number(b.address === holder) - Number(a.address === holder))
       .flatMap(({ hosts }) => hosts.flatMap(serversOf))
       .find((one) => one.ticket === ticket && one.isKnown) ?? {};
   return withoutBlanks({
     replication: sites.some((site) => databaseAt(site, ticket)?.parameters['distant_lag'])
       ? 'nearby'
       : undefined,
+    'min-copies': options && options.minCopies > 1 ? String(options.minCopies) : undefined,
+    slots: options?.slots,
     ...withOverrides(servers),
     ...Object.fromEntries(accessKeys.map(([key, name]) => [key, access?.[name]])),
     settings: hideSecrets(

@@ -91,8 +91,8 @@ export const postgresCommands: readonly Command[] = [
   {
     name: 'postgres config',
     takes: '<ticket> [<name>=<value>]...',
-    does: 'show how the configurations of the sites differ, or check new settings and make them at all sites; the value DEFAULT removes one',
-    flags,
+    does: 'show how the configurations of the sites differ, or check new settings and make them at all sites, also min-copies and slots; the value DEFAULT removes one',
+    flags: [...flags, '--force'],
     example: 'postgres config db work_mem=16MB',
     run: async (...call) => (await import('./config.ts')).postgresConfig(...call),
   },

@@ -3,6 +3,8 @@ import { differingSettings, haveSameRules } from '../documents/notes.ts';
 import { warning } from '../../../../core/base/problem.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { keepersOf, type Keepers } from '../operations/keepers.ts';
+import { optionsIn } from '../decide/options.ts';
+import { changeOptions, optionsInWords } from '../operations/options.ts';
 import { changeSettings, changesIn, noteIfAny, restartServers } from '../operations/settings.ts';
 import { printable, printJson, tellErrors } from '../../../../core/cli/terminal/terminal.ts';
 import { tableOf } from '../../../../core/cli/geo/status/status-table.ts';
@@ -13,7 +15,13 @@ import { accessWishIn } from './access-options.ts';
 export const postgresConfig = postgresCommand(
   async (command) => {
     const { call, terminal, context, ticket } = command;
-    const [changes, open] = [changesIn(call.words.slice(1)), keepersOf(context, ticket)];
+    const [words, open] = [call.words.slice(1), keepersOf(context, ticket)];
+    const options = optionsInWords(words);
+    if (options !== null)
+      return void (await runAndReport(command, () =>
+        changeOptions(open, options, call.flags.has('--force')),
+      ));
+    const changes = changesIn(words);
     if (Object.keys(changes).length === 0) return showDifferences(command, await open());
     if (!(await runAndReport(command, () => changeSettings(open, changes)))) return;
     const keepers = await open();
@@ -42,13 +50,13 @@ async function showDifferences(
 ): Promise<void> {
   const all = await Promise.all(
     keepers.sites.toReversed().map(async ({ site }) => {
-      const { configuration } = await keepers.note(site);
+      const { configuration, settings } = await keepers.note(site);
       if (configuration === undefined)
         throw new PostgresFailure(
           `the configuration at ${site} is unknown, because its keeper has no connection to the server; see "geo status ${ticket}"`,
           'keeper-silent',
         );
-      return { site, ...configuration };
+      return { site, ...configuration, options: optionsIn(settings) };
     }),
   );
   const sites = all.map(({ site }) => site);
@@ -59,7 +67,9 @@ async function showDifferences(
   const clientRules = haveSameRules(all)
     ? []
     : all.map((one) => ({ site: one.site, rules: one.clientRules }));
-  if (call.format === 'json') return printJson(terminal, { ticket, sites, settings, clientRules });
+  const { minCopies, slots } = all[0]?.options ?? optionsIn();
+  if (call.format === 'json')
+    return printJson(terminal, { ticket, sites, settings, clientRules, minCopies, slots });
   const rows = settings.map(({ name, values }) => [
     name,
     ...sites.map((site) => values[site] ?? '(default)'),
@@ -77,7 +87,10 @@ async function showDifferences(
           `pg_hba.conf differs${ownRules.length === 0 ? ' in the order or the number of its rules' : ':'}\n${ownRules.join('')}`,
         ]),
   ];
+  const differences = parts.join('\n') || 'All sites have the same settings and client rules.\n';
   terminal.out(
-    printable(parts.join('\n') || 'All sites have the same settings and client rules.\n'),
+    printable(
+      `min-copies: ${String(minCopies)}\nslots: ${slots.join(', ') || 'none'}\n\n${differences}`,
+    ),
   );
 }

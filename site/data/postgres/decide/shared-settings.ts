@@ -1,5 +1,6 @@
 /** Brings a change of settings to the sites that were down during it. The keepers pass on the newest value of each setting. */
 import type { SharedSettings } from '../documents/notes.ts';
+import { ASSUMED_COPIES, MIN_COPIES } from './options.ts';
 import { begin, type KeeperRound } from './round.ts';
 
 /** The entries of `others` that are newer than those of `own`. The value decides between two changes of the same moment. */
@@ -26,6 +27,11 @@ export function takeSharedSettings(round: KeeperRound): void {
   );
   memory.takenSettings = server === null ? [] : [...new Set([...memory.takenSettings, ...taken])];
   if (ring === null || 'fault' in data) return;
+  if (data.settings?.known[MIN_COPIES]?.version === ASSUMED_COPIES.version)
+    round.warnings.push({
+      code: 'keeper-failing',
+      message: `the record of min-copies in PGDATA.geobooth was damaged, so the keeper assumes ${ASSUMED_COPIES.value}; set it again: geo postgres config ${round.setup.ticket} min-copies=${ASSUMED_COPIES.value}`,
+    });
   const settings = newerSettings(
     data.settings?.known ?? {},
     ring.others.map(({ note }) => note?.settings ?? {}),

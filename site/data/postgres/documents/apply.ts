@@ -4,6 +4,7 @@ import type { Static } from 'typebox';
 import { dataFields, Texts, WantedData } from '../../../../core/apply/model.ts';
 import { orNull } from '../../../../core/ring/report/or-null.ts';
 import { AccessWish } from './access.ts';
+import { DatabaseOptions } from './notes.ts';
 
 const [text, flag] = [Type.String(), Type.Boolean()];
 const words = Type.Array(text);
@@ -14,6 +15,7 @@ export const WantedDatabase = Type.Object({
   waldir: orNull(text),
   node: orNull(text),
   access: Type.Optional(AccessWish),
+  options: Type.Optional(DatabaseOptions),
 });
 export type WantedDatabase = Static<typeof WantedDatabase>;
 
@@ -35,6 +37,8 @@ export const ServerSurvey = Type.Object({
   restarts: words,
   /** What its policy has; null: it has none. Absent: the release of the host is older than 0.9.0. */
   access: Type.Optional(orNull(AccessWish)),
+  /** Absent: the release of the host is older than 0.14.0. */
+  options: Type.Optional(Type.Required(DatabaseOptions)),
 });
 export type ServerSurvey = Static<typeof ServerSurvey>;
 
@@ -60,6 +64,12 @@ export const DatabaseTask = Type.Union([
   }),
   /** null removes a setting. */
   Type.Object({ ...common, job: Type.Literal('config'), changes: Type.Record(text, orNull(text)) }),
+  Type.Object({
+    ...common,
+    job: Type.Literal('options'),
+    options: DatabaseOptions,
+    isForced: flag,
+  }),
   Type.Object({ ...common, job: Type.Literal('restart') }),
 ]);
 export type DatabaseTask = Static<typeof DatabaseTask>;

@@ -57,6 +57,13 @@ export const SharedSettings = Type.Record(
 );
 export type SharedSettings = Static<typeof SharedSettings>;
 
+/** `min-copies` and `slots`. In a change, an absent one stays as it is. */
+export const DatabaseOptions = Type.Object({
+  minCopies: Type.Optional(Type.Integer({ minimum: 1 })),
+  slots: Type.Optional(Type.Array(Type.String())),
+});
+export type DatabaseOptions = Static<typeof DatabaseOptions>;
+
 export const KeeperNote = Type.Object({
   /** Differs for each keeper process. */
   run: Type.String(),

@@ -1,6 +1,11 @@
 /** Carries out the actions of a step. Each throws the reason of a failure. */
 import type { KeeperTask } from '../documents/notes.ts';
-import { obeySettingsTask, takeSettings, type ServerUse } from '../server/change-settings.ts';
+import {
+  obeyOptionsTask,
+  obeySettingsTask,
+  takeSettings,
+  type ServerUse,
+} from '../server/change-settings.ts';
 import { configurationFiles } from '../server/configuration.ts';
 import { controlDetails, type ControlDetails } from '../server/control-file.ts';
 import { writeSettings } from '../server/replication-settings.ts';
@@ -10,6 +15,7 @@ import { shutDown } from '../server/shut-down.ts';
 import { actionTable, type ActionResult, type KeeperAction } from '../decide/actions.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
 import { isAsynchronous } from '../decide/nearby.ts';
+import { isOption } from '../decide/options.ts';
 import { obeyPoolerOrder, type PoolerControl } from '../poolers/tend.ts';
 import {
   archiveKept,
@@ -211,6 +217,8 @@ async function obey(
   if (task.kind === 'rotate-password') return beginRotation(secrets);
   if (task.kind === 'read-files') return { files: configurationFiles(server) };
   if (task.kind === 'drop-slot') return dropSlot(server, task.name, false).then(() => ({}));
+  if (Object.keys(task.changes).some(isOption))
+    return obeyOptionsTask(server, task, useOf(watched));
   await inspectNow(watched);
   // A restart changes nothing, and must not stop a server whose pg_hba.conf is broken.
   const failure = Object.keys(task.changes).length === 0 ? watched.inspected?.configError : null;

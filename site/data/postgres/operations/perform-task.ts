@@ -9,6 +9,7 @@ import { completeTrust } from '../../../../core/operations/trust/complete-trust.
 import { DatabaseTask } from '../documents/apply.ts';
 import { explainOutcome } from '../../any-kind/outcome.ts';
 import { keepersOf } from './keepers.ts';
+import { changeOptions } from './options.ts';
 import { setUpPrimary } from './primary.ts';
 import { changeSettings, restartServers } from './settings.ts';
 import { setUpStandby } from './standby.ts';
@@ -33,6 +34,8 @@ export async function performDatabaseTask(
       return run(setUpStandby(context, task));
     case 'config':
       return run(changeSettings(keepersOf(context, task.ticket), task.changes));
+    case 'options':
+      return run(changeOptions(keepersOf(context, task.ticket), task.options, task.isForced));
     case 'secure':
       return run(secureDatabase(keepersOf(context, task.ticket), task.access));
     case 'restart':

@@ -9,7 +9,7 @@ import { passwordFile } from '../server/replication-settings.ts';
 import { configured, postmasterOf, poolersFile, serviceFile } from '../server/server.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
-import { sharedSettingsFile } from '../server/shared-settings.ts';
+import { minCopiesFile, sharedSettingsFile } from '../server/shared-settings.ts';
 import { keepersOf } from './keepers.ts';
 import { forgetSites } from './site-access.ts';
 import { usesOwnCertificate } from '../server/own-certificate.ts';
@@ -35,6 +35,7 @@ const OWN_FILES = [
   passwordFile,
   serviceFile,
   sharedSettingsFile,
+  minCopiesFile,
   poolersFile,
   hostFile,
   acceptedFile,

@@ -62,6 +62,13 @@ function nullIfUnanswered(thrown: unknown): null {
   throw thrown;
 }
 
+/** Only the clock can order two changes whose sites have not heard of each other. */
+export const nextVersion = (all: readonly (SharedSettings | undefined)[]): number =>
+  Math.max(
+    Date.now(),
+    ...all.flatMap((one) => Object.values(one ?? {}).map(({ version }) => version + 1)),
+  );
+
 export function changeSettings(
   open: OpenKeepers,
   changes: SettingChanges,
@@ -77,16 +84,12 @@ export function changeSettings(
       reached = (await Promise.all(all.map((site) => checkAt(keepers, site, changes)))).filter(
         (one) => one !== null,
       );
-      const versions = reached.flatMap(({ settings = {} }) =>
-        Object.values(settings).map(({ version }) => version + 1),
-      );
       return {
         ticket: keepers.ticket,
         sites: reached,
         absent: all.filter((site) => !reached.some((one) => one.site === site)),
         canPassOn: reached.at(-1)?.settings !== undefined,
-        // Only the clock can order two changes whose sites have not heard of each other.
-        version: Math.max(Date.now(), ...versions),
+        version: nextVersion(reached.map(({ settings }) => settings)),
       };
     },
     plan: (survey) => planSettings(survey, changes),

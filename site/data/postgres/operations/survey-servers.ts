@@ -32,6 +32,8 @@ import { contentOf } from '../server/layout.ts';
 import { findServer, placeOfServer, type FoundServer } from './find-server.ts';
 import { checkPrimary } from './primary.ts';
 import { wishOf } from '../decide/access-policy.ts';
+import { optionsIn } from '../decide/options.ts';
+import { knownSettings } from '../server/shared-settings.ts';
 import { readAccess } from '../server/access-file.ts';
 
 export async function surveyServers(
@@ -59,12 +61,14 @@ export async function surveyServers(
       changes: {},
       restarts: [],
       access: null,
+      options: optionsIn(),
     };
     const server = await serverFor(record?.pgdata ?? wanted?.pgdata ?? null, survey);
     found.push(survey);
     if (server === null) continue;
     survey.version = server.version;
     survey.settings = settingsOf(server);
+    if (record !== null) survey.options = optionsIn(knownSettings(server));
     const { policy } = readAccess(server);
     if (record !== null && policy !== undefined) survey.access = wishOf(policy);
     if (wanted === undefined) continue;

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ActionResult } from '../decide/actions.ts';
+import { isOption, optionsIn, refusalOfCopies } from '../decide/options.ts';
 import { newerSettings } from '../decide/shared-settings.ts';
 import { outdatedBecause, type KeeperTask, type SharedSettings } from '../documents/notes.ts';
 import { connectLocally, using } from './connection.ts';
@@ -70,6 +71,20 @@ export async function obeySettingsTask(
   }
 }
 
+/** The server takes no part in it, so it works whatever state that is in. */
+export function obeyOptionsTask(
+  server: Server,
+  { kind, changes, version = 0 }: SettingsTask,
+  use: ServerUse,
+): ActionResult {
+  const entries = withVersion(changes, version);
+  const { minCopies } = optionsIn(entries);
+  const failure = refusalOfCopies(minCopies, { isAsynchronous: !use.isSynchronous });
+  if (failure !== null) return { failure };
+  if (kind === 'set') storeSharedSettings(server, newerSettings(knownSettings(server), [entries]));
+  return {};
+}
+
 async function writeAndReload(server: Server, changes: SettingChanges): Promise<void> {
   if (postmasterOf(server)?.isReady !== true) return writeSettings(server, changes);
   return using(connectLocally(server), async ({ run }) => {
@@ -91,10 +106,15 @@ export async function takeSettings(
     const present = presentValues(server, Object.keys(entries));
     return Object.fromEntries(
       Object.entries(entries).flatMap(([name, { value }]) =>
-        present[name] === value ? [] : [[name, value]],
+        isOption(name) || present[name] === value ? [] : [[name, value]],
       ),
     );
   };
+  // A setting that would not work here must not hold the options back.
+  const options = Object.entries(newerSettings(knownSettings(server), [settings])).filter(
+    ([name]) => isOption(name),
+  );
+  if (options.length > 0) storeSharedSettings(server, Object.fromEntries(options));
   const checked = changesOf(settings);
   const refusal =
     Object.keys(checked).length === 0 ? null : await refusalOfChanges(server, checked, use);

@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
 import { tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
+import { isOption } from '../decide/options.ts';
 import { siteEntriesOf } from './layout.ts';
 import {
   asOwner,
@@ -16,6 +17,7 @@ import { configured, runTool, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
 
 export const isManagedSetting = (name: string): boolean =>
+  isOption(name) ||
   /^(?:synchronous_standby_names|synchronized_standby_slots|sync_replication_slots|primary_(?:conninfo|slot_name)|recovery_target\w*|recovery_min_apply_delay|promote_trigger_file|wal_(?:log_hints|keep_size|receiver_timeout|retrieve_retry_interval)|hot_standby|fsync|full_page_writes|port)$/.test(
     name,
   );

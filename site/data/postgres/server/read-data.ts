@@ -15,6 +15,7 @@ import {
 import { readSharedSettings } from './shared-settings.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
 import { NO_STANDBY } from '../decide/names.ts';
+import { optionsIn } from '../decide/options.ts';
 import { isSameTimeline, latestTimeline } from '../decide/wal.ts';
 import { recentLossOf } from './possible-loss.ts';
 import { losslessTimelinesOf } from './lossless-timelines.ts';
@@ -102,7 +103,7 @@ export function dataReader(server: Server): (question: DataQuestion) => Data {
       if (wal.end > latestTimeline(wal).begin) break;
     }
     last = { key, timelines, wal, isScanned: end === null };
-    const written = writtenSettings(server);
+    const [written, settings] = [writtenSettings(server), readSharedSettings(server)];
     return {
       wal,
       targetTimelines: timelines.later.filter(
@@ -112,7 +113,8 @@ export function dataReader(server: Server): (question: DataQuestion) => Data {
       ownTimeline: Number(readAsOwner(server.owner, timelineFile(server))) || 0,
       loss: recentLossOf(server),
       losslessTimelines: losslessTimelinesOf(server),
-      settings: readSharedSettings(server),
+      settings,
+      minCopies: optionsIn(settings.known).minCopies,
       isCleanPrimary:
         control.state === 'shut down' && backup === null && !hasFile(server, STANDBY_SIGNAL),
       written: {
