@@ -32,7 +32,7 @@ export function isFailingOver({ standing, failover, since, verdict }: Ticket): b
   if (verdict?.state === 'starting')
     return since?.by === 'failover' && standing === 'commit-pending';
   const isLost = ['holder-silent', 'unheld', 'electing'].includes(standing);
-  return isLost && failover?.obstacle === null;
+  return isLost && (failover?.obstacle === null || failover?.unreadySites !== undefined);
 }
 
 /** The findings that the verdict does not include already. */

@@ -59,6 +59,9 @@ export const KeeperSummary = Type.Object({
   declines: Type.Optional(
     Type.Boolean({ description: 'true: the service must not run with the data of this site' }),
   ),
+  wouldDecline: Type.Optional(
+    Type.Boolean({ description: 'true: it would decline if this site got the ticket now' }),
+  ),
   takeoverMs: Type.Number({ description: 'the estimated time to replay what is outstanding' }),
   maxLagBytes: Type.Optional(
     Type.Number({
@@ -130,6 +133,7 @@ export type KeeperReport = Static<typeof KeeperReport>;
 export const stableSummaryParts = ({
   database: { role, version, timeline, archiver, slots, pendingRestart },
   declines,
+  wouldDecline,
   preparation,
   isResourceStopped,
   pendingClients,
@@ -143,6 +147,7 @@ export const stableSummaryParts = ({
   slots?.length,
   pendingRestart,
   declines,
+  wouldDecline,
   preparation,
   isResourceStopped,
   pendingClients,

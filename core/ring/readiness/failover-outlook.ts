@@ -7,7 +7,7 @@ import { longestElectionMs, splitVoteMs } from '../ticket/election-retry.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
 import { shortestLeaseMs } from '../ticket/lease-times.ts';
 import { allBehindText, copyOf, refusalsOfRing } from './copies.ts';
-import { contactIn, ticketIn } from '../report/member-report.ts';
+import { contactIn, ticketIn, type Obstacle } from '../report/member-report.ts';
 import { linkState } from './links.ts';
 import { udpBlocks, udpBlockText, udpWorks } from './paths.ts';
 import { ruleOf } from './obstacles.ts';
@@ -15,10 +15,12 @@ import type { FailoverOutlook } from './outlook-document.ts';
 import { isRefused, onlyVotes, WITHOUT_REPORT_MS, type SeenMember } from './reachability.ts';
 import {
   failoverReadiness,
+  fitnessOf,
   hasCurrentReport,
   isOutdated,
   otherSites,
   sitesThatCanRun,
+  wouldServe,
   wouldStand,
   type SiteFacts,
 } from './ready-sites.ts';
@@ -45,27 +47,33 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   const [refusal] = refusalsOfRing(ticketIn(holder?.report, ticket.ticket));
   if (refusal !== undefined) return none('no-site', refusal.message.replace(/, so .*/, ''));
   const able = sitesThatCanRun(facts).filter((site) => !isStillStopping(site, facts));
-  if (able.length === 0) return withoutReadySite(facts);
   const elected = goingFirst(
     able.filter((site) => wouldBeElected(site, facts)),
     facts,
   );
-  if (elected.length === 0) return none('no-quorum', withoutQuorumText(able, facts));
+  const [stopping, waitMs] = [otherStoppingSite(facts), gateWaitMs(facts)];
+  const isOpen = stopping === undefined && waitMs !== Infinity;
+  if (elected.length === 0) {
+    const outlook =
+      able.length === 0
+        ? withoutReadySite(facts)
+        : none('no-quorum', withoutQuorumText(able, facts));
+    const unready = isOpen && outlook.obstacle?.cause !== 'unconfirmed' ? lastResorts(facts) : [];
+    return unready.length === 0 ? outlook : asLastResort(unready, facts);
+  }
   for (const site of ring.present.filter((one) => one !== holder && !able.includes(one))) {
     const why = whyNotYielding(site, elected, facts);
     if (why !== null)
-      return none(
-        'no-site',
-        `${site.address} is not ready, but may take over first because ${why}`,
-      );
+      return {
+        ...none('no-site', `${site.address} is not ready, but may take over first because ${why}`),
+        ...(isOpen && { unreadySites: [site, ...elected].map(({ address }) => address) }),
+      };
   }
-  const stopping = otherStoppingSite(facts);
   if (stopping !== undefined)
     return none(
       'paused',
       `a failover would wait until ${stopping} confirms that nothing runs there`,
     );
-  const waitMs = gateWaitMs(facts);
   if (waitMs === Infinity) return none('paused', PAUSED);
   const ordered = nearestOf(elected, facts).toSorted(
     (a, b) => standsMs(a, facts) - standsMs(b, facts),
@@ -111,14 +119,55 @@ function withoutReadySite(facts: SiteFacts): FailoverOutlook {
     (site) => votesWithoutReport(site, facts) && copyOf(site, facts)?.isBehind !== true,
   );
   if (unreported !== undefined) return withoutReport(unreported, facts);
-  const [invalid] = others.flatMap((site) =>
-    failoverReadiness(site, facts).obstacles.flatMap(({ code, message }) =>
-      code === 'resource-invalid' || Object.hasOwn(databaseTroubles, code)
-        ? `${site.address} is not ready: ${message.replace(code === 'resource-invalid' ? /; fix that.*/ : /; .*/, '')}`
-        : [],
-    ),
+  const invalid = ownFault(others, facts);
+  return none('no-site', allBehindText(facts) || (invalid ? faultText(invalid) : NONE_READY));
+}
+
+const NONE_READY = 'no other site is ready';
+
+export interface SiteFault extends Obstacle {
+  readonly member: string;
+}
+
+const faultsOf = (sites: readonly SeenMember[], facts: SiteFacts): readonly SiteFault[] =>
+  sites.flatMap((site) =>
+    failoverReadiness(site, facts).obstacles.map((one) => ({ ...one, member: site.address })),
   );
-  return none('no-site', allBehindText(facts) || (invalid ?? 'no other site is ready'));
+
+/** The first obstacle that concerns the service or its data, and so belongs on the first line. */
+const ownFault = (sites: readonly SeenMember[], facts: SiteFacts): SiteFault | undefined =>
+  faultsOf(sites, facts).find(
+    ({ code }) => code === 'resource-invalid' || Object.hasOwn(databaseTroubles, code),
+  );
+
+const faultText = ({ member, code, message }: SiteFault): string =>
+  `${member} is not ready: ${message.replace(code === 'resource-invalid' ? /; fix that.*/ : /; .*/, '')}`;
+
+/** The obstacle that the message of an outlook quotes; undefined: it quotes none. */
+export const quotedFault = (
+  { obstacle }: FailoverOutlook,
+  facts: SiteFacts,
+): SiteFault | undefined =>
+  faultsOf(otherSites(facts), facts).find((one) => faultText(one) === obstacle?.message);
+
+/** Sites that are not ready, and would win the election because no ready site can. They are ranked as in `yielded-tickets.ts`. */
+function lastResorts(facts: SiteFacts): readonly SeenMember[] {
+  const sites = otherSites(facts).filter(
+    (site) =>
+      wouldServe(site, facts) && wouldBeElected(site, facts) && !isStillStopping(site, facts),
+  );
+  const best = Math.max(...sites.map((site) => fitnessOf(site, facts)));
+  return sites.filter((site) => fitnessOf(site, facts) === best);
+}
+
+function asLastResort(sites: readonly SeenMember[], facts: SiteFacts): FailoverOutlook {
+  const fault = ownFault(sites, facts);
+  const [ready] = sitesThatCanRun(facts);
+  const otherwise = ready === undefined ? NONE_READY : 'no ready site would have a quorum';
+  return {
+    ...none('no-site', fault ? faultText(fault) : otherwise),
+    unreadySites: sites.map(({ address }) => address),
+  };
 }
 
 /** A site that answers neither the requests nor the probes of this member would not get its vote. */

@@ -6,12 +6,13 @@ import { orNull } from '../report/or-null.ts';
 export const FailoverOutlook = Type.Object(
   {
     sites: Type.Array(Type.String(), {
-      description: 'one of these sites would take over and run the service; the first choice first',
+      description:
+        'one of these ready sites would take over and run the service; the first choice first',
     }),
     withinMs: orNull(
       Type.Number({
         description:
-          'until that site begins to start the service at the latest, without the time of its handler; null: no site would',
+          'until that site begins to start the service at the latest, without the time of its handler; null: no ready site would',
       }),
     ),
     obstacle: orNull(
@@ -20,8 +21,14 @@ export const FailoverOutlook = Type.Object(
           cause: Type.Enum(['manual', 'paused', 'no-site', 'no-quorum', 'unconfirmed']),
           message: Type.String(),
         },
-        { description: 'why no site would take over' },
+        { description: 'why no ready site would take over' },
       ),
+    ),
+    unreadySites: Type.Optional(
+      Type.Array(Type.String(), {
+        description:
+          'one of these sites would take over despite `obstacle`, as a last resort; absent: none',
+      }),
     ),
   },
   {

@@ -66,7 +66,11 @@ export const failoverReadiness = (site: SeenMember, facts: SiteFacts): SiteReadi
   });
 
 const canRun = (site: SeenMember, facts: SiteFacts): boolean =>
-  isReady(failoverReadiness(site, facts));
+  isReady(failoverReadiness(site, facts)) && !staysOut(site, facts);
+
+/** The answer of the site's own election (`whyNoFailover`). */
+const staysOut = ({ report }: SeenMember, { ticket }: SiteFacts): boolean =>
+  report?.takeovers?.[ticket.ticket]?.staysOut === true;
 
 /** The holder shows what the service consists of. Without its report, any site does that could run what it has. */
 function modelSites({ holder, ring, ticket }: SiteFacts): readonly SeenMember[] {
@@ -99,8 +103,12 @@ const hasResources = (site: SeenMember, ticket: TicketDocument): boolean =>
   tiedAt(site, ticket).length > 0 ||
   site.latest?.remembered?.tiedTickets.includes(ticket.ticket) === true;
 
-/** The site has reported that nothing keeps it from standing for election. It may still be unable to run the service. */
+/**
+ * The site has reported that nothing keeps it from standing for election. It may still be unable to run the service.
+ * The obstacles add the answer of its handler, and cover releases before 0.14.0.
+ */
 export const wouldStand = (site: SeenMember, facts: SiteFacts): boolean =>
+  !staysOut(site, facts) &&
   copyOf(site, facts)?.isBehind !== true &&
   currentReport(site, facts)?.obstacles.every((one) => ruleOf(one).failover !== 'excluded') ===
     true;
@@ -131,7 +139,17 @@ export function missingOptional(
 export function fitnessOf(site: SeenMember, facts: SiteFacts): number {
   if (canRun(site, facts))
     return isOutdated(site, facts) ? 2 : missingOptional(site, facts).length > 0 ? 3 : 4;
-  if (!site.isThere || !wouldStand(site, facts)) return 0;
-  const { resources = [], standby } = currentReport(site, facts) ?? {};
-  return standby?.isOn !== true && resources.some(({ wrong }) => wrong === undefined) ? 1 : 0;
+  return wouldServe(site, facts) && tiedAt(site, facts.ticket).length > 0 ? 1 : 0;
+}
+
+/** Ready or not, the site would stand for election, and nothing is known to keep it from starting at least a part of the service. */
+export function wouldServe(site: SeenMember, facts: SiteFacts): boolean {
+  if (!site.isThere || !wouldStand(site, facts) || runsNothing(site, facts)) return false;
+  const { resources = [], standby, keeper } = currentReport(site, facts) ?? {};
+  return (
+    standby?.isOn !== true &&
+    keeper?.declines !== true &&
+    keeper?.wouldDecline !== true &&
+    (resources.length === 0 || resources.some(({ wrong }) => wrong === undefined))
+  );
 }

@@ -223,6 +223,9 @@ export const Capacity = orNull(
 
 const PartInTakeover = Type.Object({
   wouldVote: Type.Boolean(),
+  staysOut: Type.Optional(
+    Type.Boolean({ description: 'true: this site would not stand for election after a loss' }),
+  ),
   holder: Type.Optional(
     Type.Object(
       { address: text, term: Type.Integer(), leftMs: Type.Number() },

@@ -359,7 +359,7 @@ export const troubles = {
     means: 'the webhook of a member does not get its events, so nobody may be paged',
   },
   'being-moved': { severity: 'notice', means: 'the ticket is being moved to another site' },
-  'no-standby-site': { severity: 'error', means: 'no other site could take over' },
+  'no-standby-site': { severity: 'error', means: 'no other site is ready to take over' },
   'other-obstacle': {
     severity: 'warning',
     means: 'a member of a newer release reports a problem that this release does not know',

@@ -14,6 +14,7 @@ import { shownHolder } from '../ticket/holders.ts';
 import { helplessSite, isInDoubt } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
 import { mayBeGranted } from '../ticket/state.ts';
+import { whyNoFailover } from '../ticket/election.ts';
 import { standsWithinMs } from '../ticket/election-times.ts';
 import { keyFingerprint, type AuthKey } from '../wire/authentication.ts';
 import { PROTOCOL } from '../wire/byte-layout.ts';
@@ -149,8 +150,12 @@ const takeoversOf = (member: Member, moment: Moment): Record<string, PartInTakeo
       .filter(([, { config }]) => config.mode === 'automatic')
       .map(([name, slot]) => {
         const wouldVote = slot.state.frozen === null && !isInDoubt(slot.state);
+        const staysOut =
+          member.setup.self.role === 'site' &&
+          whyNoFailover(slot.state, contextOf(member, moment, slot)) !== null;
         const part = {
           wouldVote,
+          ...(staysOut && { staysOut }),
           ...supportedHolder(member, slot, moment),
           waitMs: takeoverWaitMs(member, slot, moment),
         };

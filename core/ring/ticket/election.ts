@@ -18,6 +18,7 @@ import {
   isWholeRingMarked,
   nameOf,
   peersOf,
+  type TicketContext,
   type Turn,
   answerWith,
   broadcast,
@@ -112,30 +113,29 @@ function findObstacle(turn: Turn, reason: Reason): Postponement | null {
 }
 
 function findObstacleToFailover(turn: Turn, reason: Reason, soon: Instant): Postponement | null {
-  const { context } = turn;
-  const { config } = context;
-  const missing = missingNews(turn);
-  if (missing !== null) {
-    // Any answer may bring it: each one carries the record of copies.
+  const { state, context } = turn;
+  const why =
+    state.isCutOff && !isBehind(state.copies, context.self.id)
+      ? 'no member has answered since the lease expired'
+      : whyNoFailover(state, context, reason);
+  // Any answer may end these two obstacles, because each one carries the record of copies.
+  if (state.isCutOff || isBehind(state.copies, context.self.id))
     broadcast(turn, compose(turn, { command: 'status' }));
-    return { retryAt: soon, message: `no election: ${missing}` };
-  }
-  const excluded =
-    context.stops === null
-      ? 'this site has not read its cluster yet'
-      : excludedBecause(turn.state, context);
-  if (excluded !== null) return { retryAt: soon, message: `no election: ${excluded}` };
-  if (reason !== 'ticket-lost' && reason !== 'step-down') return null;
-  const unmet = unmetPrerequisite(config.prerequisites, 'auto', context.attributes);
-  return unmet === null
-    ? null
-    : { retryAt: soon, message: `no election: ${describePrerequisite(unmet)} is not met here` };
+  return why === null ? null : { retryAt: soon, message: `no election: ${why}` };
 }
 
-/** An obstacle that only a message of another member can remove. */
-function missingNews({ state, context }: Turn): string | null {
+/** Why this site does not stand for election after a loss; null: it does. Its report has the same answer, for the forecast of a failover. */
+export function whyNoFailover(
+  state: TicketState,
+  context: TicketContext,
+  reason: Reason = 'ticket-lost',
+): string | null {
   if (isBehind(state.copies, context.self.id)) return BEHIND_TEXT;
-  return state.isCutOff ? 'no member has answered since the lease expired' : null;
+  if (context.stops === null) return 'this site has not read its cluster yet';
+  const excluded = excludedBecause(state, context);
+  if (excluded !== null || (reason !== 'ticket-lost' && reason !== 'step-down')) return excluded;
+  const unmet = unmetPrerequisite(context.config.prerequisites, 'auto', context.attributes);
+  return unmet === null ? null : `${describePrerequisite(unmet)} is not met here`;
 }
 
 /** Writes down the vote for itself, then asks all members for theirs (R3, R4). */

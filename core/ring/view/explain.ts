@@ -28,7 +28,7 @@ import { locationOutlook } from '../readiness/location-outlook.ts';
 import { FENCED } from './leftovers.ts';
 import { levelOf } from './level.ts';
 import { distinctNames, type MemberNames } from './member-names.ts';
-import { sitesThatCanRun, type SiteFacts } from '../readiness/ready-sites.ts';
+import { sitesThatCanRun } from '../readiness/ready-sites.ts';
 import type { TicketConfig } from '../config/model.ts';
 import { assert } from '../../base/assert.ts';
 import { ringState, withoutVotes, type RingState } from './ring-findings.ts';
@@ -48,6 +48,8 @@ import { witnessUses } from './witness-findings.ts';
 import { ringMap } from './ring-map.ts';
 import { withOneGrant } from './unknown-revokes.ts';
 import { verdictOf } from './status-headline.ts';
+import type { VerdictFacts } from './verdict-facts.ts';
+import { causesOfHeadline } from './headline-causes.ts';
 import { nextStep } from './next-step.ts';
 import { ticketResources } from './ticket-resources.ts';
 import { summaryOf } from './ticket-summary.ts';
@@ -243,23 +245,22 @@ function ticketState(
   const failover = failoverOutlook(facts);
   const locationFailover = locationOutlook(facts);
   const [hasQuorum, standing] = [ring.spare >= 0, standingOf(ticket, holder, ring)];
-  const findings = withOneGrant(ticketFindings(facts, standing, standby), ticket.ticket, standby);
-  const stopping = findings.flatMap(({ code, member }) =>
-    code === 'still-stopping' ? (member ?? []) : [],
-  );
-  const headline = verdictOf({
-    ticket,
+  const isUnheld = ring.unheld.has(ticket.ticket);
+  const whole = {
+    ...facts,
+    ...past,
     standing,
-    ring,
-    holder,
     standby,
     failover,
     locationFailover,
     reporter,
-    isUnheld: ring.unheld.has(ticket.ticket),
-    ...past,
-  });
-  const verdict = withRunningTwice(headline, facts);
+    isUnheld,
+  };
+  const findings = withOneGrant(ticketFindings(whole), ticket.ticket, standby);
+  const stopping = findings.flatMap(({ code, member }) =>
+    code === 'still-stopping' ? (member ?? []) : [],
+  );
+  const verdict = withRunningTwice(verdictOf(whole), facts);
   const isSpecial = reporter !== null || ticket.withoutQuorum !== undefined;
   const about = {
     ticket: ticket.ticket,
@@ -281,16 +282,13 @@ function ticketState(
   };
   const all = [...ring.findings, ...findings];
   const { seen, cutOff } = ring;
-  const next = nextStep({ ...facts, about, standby, seen, cutOff, findings: all });
+  const causes = causesOfHeadline(verdict, whole, all);
+  const next = nextStep({ ...facts, about, standby, seen, cutOff, findings: all, causes });
   return { about, next, findings };
 }
 
-function ticketFindings(
-  facts: SiteFacts & { readonly ring: RingState; readonly takenEpochMs: number },
-  standing: Standing,
-  standby: readonly string[],
-): readonly Finding[] {
-  const { ticket, ring, holder } = facts;
+function ticketFindings(facts: VerdictFacts): readonly Finding[] {
+  const { ticket, ring, holder, standing, standby } = facts;
   const sites = ring.seen.filter(({ member }) => member.role === 'site');
   const atSites = sites.flatMap((site) => findingsAt(site, ticket.ticket));
   // An arbitrator reports only the tickets for which it does not vote.
@@ -318,7 +316,7 @@ function ticketFindings(
     ...(ticket.withoutQuorum === undefined ? pauseFindings(ticket, ring.seen, standby) : []),
     ...(sites.some((site) => site !== holder && votesWithoutReport(site, facts))
       ? []
-      : noStandby(sites, holder, standby)),
+      : noStandby(sites, holder, standby, facts.failover)),
     ...movesOf(ring.seen, ticket.ticket),
   ]);
 }

@@ -24,14 +24,16 @@ export interface StepFacts {
   readonly standby: readonly string[];
   /** Of the ring, then of the ticket. */
   readonly findings: readonly Finding[];
+  /** The findings that the first line is about. */
+  readonly causes: readonly Finding[];
   readonly seen: readonly SeenMember[];
   readonly cutOff: CutOff | null;
   readonly takenEpochMs: number;
 }
 
 /**
- * First what an operator has to decide, then the move to a site that can run the service, then the gravest finding with
- * a remedy. It never suggests to grant a revoked ticket: somebody may have revoked it on purpose a moment ago.
+ * First what an operator has to decide, then the move to a site that can run the service, then the gravest cause of
+ * the first line that has a remedy. It never suggests to grant a revoked ticket: somebody may have revoked it on purpose a moment ago.
  */
 export function nextStep(facts: StepFacts): Step {
   const { ticket, about, findings, seen, cutOff } = facts;
@@ -63,9 +65,9 @@ const unfinishedApply = ({ ticket, seen }: StepFacts): Step =>
     : null;
 
 /** A site that has missed a run of `geo apply` gets its booth.conf and its resources from the next one. */
-function remedy({ ticket, findings, seen }: StepFacts): Step {
-  if (outdatedSites(seen, ticket.ticket).length === 0) return remedyIn(findings);
-  const found = remedyIn(findings.filter(({ code }) => code !== 'config-differs'));
+function remedy({ ticket, causes, seen }: StepFacts): Step {
+  if (outdatedSites(seen, ticket.ticket).length === 0) return remedyIn(causes);
+  const found = remedyIn(causes.filter(({ code }) => code !== 'config-differs'));
   const isSiteDown = seen.some(({ member, isThere }) => member.role === 'site' && !isThere);
   return found?.command === APPLY_AGAIN && isSiteDown
     ? { ...found, command: `${APPLY_AGAIN} --skip-offline` }

@@ -2,12 +2,17 @@
 import { sizeText } from '../../base/byte-size.ts';
 import type { FailoverOutlook, LocationOutlook } from '../readiness/outlook-document.ts';
 
+export const lastResortText = (sites: readonly string[]): string =>
+  `${sites.join(' or ')} takes over as a last resort`;
+
 export function outlookText(
   holder: string,
-  { sites, withinMs, obstacle }: FailoverOutlook,
+  { sites, withinMs, obstacle, unreadySites }: FailoverOutlook,
 ): string {
   if (obstacle?.cause === 'unconfirmed')
     return `if ${holder} fails, it is not confirmed that a site takes over: ${obstacle.message}`;
+  if (obstacle !== null && unreadySites !== undefined)
+    return `if ${holder} fails, ${lastResortText(unreadySites)}: ${obstacle.message}`;
   if (obstacle !== null) return `if ${holder} fails, no site takes over: ${obstacle.message}`;
   // Rounded up, because it is a promise.
   const time = withinMs === null ? '' : ` within ${String(Math.ceil(withinMs / 1000))} s`;

@@ -1,6 +1,7 @@
 /** Lists what each site reports about a ticket, and where the sites differ. */
 import { kindOf } from '../../base/data-kind-name.ts';
 import { hasNeverJoined, type SeenMember } from '../readiness/reachability.ts';
+import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 import { APPLY_AGAIN, OUTDATED, outdatedSites } from '../readiness/outdated-sites.ts';
 import {
   hasCurrentReport,
@@ -16,6 +17,7 @@ import { ticketIn } from '../report/member-report.ts';
 import { isTrouble } from '../report/named-state.ts';
 import { untriedHandler } from '../report/untried-handler.ts';
 import { finding, type Finding } from './explanation.ts';
+import { lastResortText } from './outlook-text.ts';
 import {
   doubtfulFailureAt,
   failedText,
@@ -85,11 +87,14 @@ export function noStandby(
   sites: readonly SeenMember[],
   holder: SeenMember | null,
   standby: readonly string[],
+  { unreadySites }: FailoverOutlook,
 ): readonly Finding[] {
   if (holder === null || standby.length > 0) return [];
   const others = sites.filter((site) => site !== holder).map(({ address }) => address);
   const reason = others.length === 0 ? 'it is the only site' : `not ready: ${others.join(', ')}`;
-  const message = `no site can take over if ${holder.address} fails; ${reason}`;
+  const outcome =
+    unreadySites === undefined ? 'no site can take over' : lastResortText(unreadySites);
+  const message = `${outcome} if ${holder.address} fails; ${reason}`;
   return [finding('no-standby-site', null, message)];
 }
 

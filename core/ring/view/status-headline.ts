@@ -7,6 +7,7 @@ import { udpWorks } from '../readiness/paths.ts';
 import { ruleOf } from '../readiness/obstacles.ts';
 import { dataLossText } from './copy-findings.ts';
 import { handOverText, leftElsewhere, revokeText, stillRunning, twiceText } from './leftovers.ts';
+import { lastResortText } from './outlook-text.ts';
 import { unknownRevokeText } from './unknown-revokes.ts';
 import { lastSiteText, soleHolderVerdict } from './sole-holder.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
@@ -117,7 +118,8 @@ function atSilentHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
 }
 
 function withoutSuccessor(facts: VerdictFacts, otherwise: string): string {
-  const behind = allBehindText(facts);
+  const [behind, { unreadySites }] = [allBehindText(facts), facts.failover];
+  if (unreadySites !== undefined) return lastResortText(unreadySites);
   return behind === '' ? otherwise : `no failover, because ${behind}`;
 }
 
@@ -300,14 +302,15 @@ function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): 
 function withLocation(facts: VerdictFacts, found: Verdict): Verdict {
   const { locationFailover: outlook, failover } = facts;
   if (outlook === undefined || outlook.sites.join() === failover.sites.join()) return found;
-  const { location, sites, obstacle } = outlook;
+  const { location, sites, obstacle, unreadySites } = outlook;
   const head = `${found.text}; without ${location}: `;
   if (obstacle === null)
     return {
       ...found,
       text: `${head}${sites.join(' or ')} (${readyText({ ...facts, failover: outlook }, location)})`,
     };
-  const word = obstacle.cause === 'unconfirmed' ? 'not confirmed' : 'NO FAILOVER';
+  const otherwise = unreadySites === undefined ? 'NO FAILOVER' : lastResortText(unreadySites);
+  const word = obstacle.cause === 'unconfirmed' ? 'not confirmed' : otherwise;
   return {
     ...found,
     weight: atLeastWarning(found.weight),

@@ -4,6 +4,7 @@ import { PAUSED } from '../readiness/failover-outlook.ts';
 import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 import { overrunText, startWaitText, waitAt } from './gate-text.ts';
 import { handOverText } from './leftovers.ts';
+import { lastResortText } from './outlook-text.ts';
 import type { Standing } from '../report/named-state.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import type { RingState } from './ring-findings.ts';
@@ -73,9 +74,10 @@ function pendingText(ticket: TicketDocument, holder: SeenMember | null): string 
 
 function successorText(
   { pause, overrunMs }: TicketDocument,
-  { failover: { sites, obstacle } }: Successors,
+  { failover: { sites, obstacle, unreadySites } }: Successors,
 ): string {
   if (pause !== undefined) return `no site takes over, because ${PAUSED}`;
+  if (unreadySites !== undefined) return lastResortText(unreadySites);
   if (obstacle?.cause === 'no-quorum') return 'no site can take over without a quorum';
   return sites.length === 0
     ? 'no other site is ready to take over'

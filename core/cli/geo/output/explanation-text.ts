@@ -80,7 +80,7 @@ export const readinessLines = (of: Readiness): readonly string[] => [
   ...of.peers.map(peerLine),
   ...of.tickets.map(
     ({ ticket, standbySites, failover }) =>
-      `${ticket}: ${(failover?.sites ?? standbySites).join(', ') || 'no site'} can take over`,
+      `${ticket}: ${(failover?.unreadySites ?? failover?.sites ?? standbySites).join(', ') || 'no site'} can take over`,
   ),
   ...findingLines(of.findings),
 ];

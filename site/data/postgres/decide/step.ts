@@ -81,6 +81,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   findTroubles(round);
   findHostTroubles(round);
   const report = reportOf(round, isFinal ? refusal : null, stall);
+  if (isFinal) report.summary.wouldDecline = true;
   return {
     memory,
     actions: round.actions,

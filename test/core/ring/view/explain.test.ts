@@ -367,7 +367,7 @@ test('what may have changed between two reports is in doubt, another release is 
   });
   expect(doubtsIn(knowledgeOf({ members: { 1: tied('ip', 'web'), 2: tied('ip') } }))).toEqual([
     'db: not tied to the ticket at this site, but at another site: web',
-    `db: no site can take over if 192.0.2.11 fails; not ready: ${at2}`,
+    `db: ${at2} takes over as a last resort if 192.0.2.11 fails; not ready: ${at2}`,
   ]);
   const untied = { code: 'nothing-tied', message: 'no resource is tied to it' };
   expect(doubtsIn(knowledgeOf({ members: { 2: { ticket: { obstacles: [untied] } } } }))).toEqual([

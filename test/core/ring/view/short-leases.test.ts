@@ -21,7 +21,9 @@ test('a late renewal does not hide the remedy for another problem', () => {
     next: code,
   }));
   const [ticket] = knowledgeOf().ring.tickets;
-  expect(nextStep({ ticket, about: {}, standby: [], findings, seen: [] })).toMatchObject({
+  expect(
+    nextStep({ ticket, about: {}, standby: [], findings, causes: findings, seen: [] }),
+  ).toMatchObject({
     command: 'resource-failed',
   });
 });

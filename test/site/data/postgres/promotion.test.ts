@@ -46,8 +46,14 @@ test.each<[string, KeeperScene, string]>([
   expect(promoted(scene, 6)).toMatchObject({
     done: [],
     obstacles: [code],
-    report: { summary: { declines: true } },
+    report: { summary: { declines: true, wouldDecline: true } },
   });
+});
+
+test('a standby says in advance whether it would be promoted', () => {
+  const summaryWith = (scene: KeeperScene) => keeperWith('standby')(scene, 6).report.summary;
+  expect(summaryWith({ floor: { system: '8' } }).wouldDecline).toBe(true);
+  expect(summaryWith({}).wouldDecline).toBeUndefined();
 });
 
 test.each<[string, KeeperScene, number]>([
