@@ -53,14 +53,7 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   );
   const [stopping, waitMs] = [otherStoppingSite(facts), gateWaitMs(facts)];
   const isOpen = stopping === undefined && waitMs !== Infinity;
-  if (elected.length === 0) {
-    const outlook =
-      able.length === 0
-        ? withoutReadySite(facts)
-        : none('no-quorum', withoutQuorumText(able, facts));
-    const unready = isOpen && outlook.obstacle?.cause !== 'unconfirmed' ? lastResorts(facts) : [];
-    return unready.length === 0 ? outlook : asLastResort(unready, facts);
-  }
+  if (elected.length === 0) return withoutElected(able, isOpen, facts);
   for (const site of ring.present.filter((one) => one !== holder && !able.includes(one))) {
     const why = whyNotYielding(site, elected, facts);
     if (why !== null)
@@ -105,6 +98,18 @@ function goingFirst(sites: readonly SeenMember[], facts: SiteFacts): readonly Se
     report?.knowsSkippedSites === true &&
     current.some(({ address }) => contactIn(report, address)?.isAnswering !== false);
   return sites.filter((site) => current.includes(site) || !yields(site));
+}
+
+/** `isOpen`: no site that still stops the service would keep the next holder from starting it. */
+function withoutElected(
+  able: readonly SeenMember[],
+  isOpen: boolean,
+  facts: OutlookFacts,
+): FailoverOutlook {
+  const outlook =
+    able.length === 0 ? withoutReadySite(facts) : none('no-quorum', withoutQuorumText(able, facts));
+  const unready = isOpen && outlook.obstacle?.cause !== 'unconfirmed' ? lastResorts(facts) : [];
+  return unready.length === 0 ? outlook : asLastResort(unready, facts);
 }
 
 function withoutReadySite(facts: SiteFacts): FailoverOutlook {
