@@ -134,9 +134,13 @@ export const databaseTroubles = {
   },
   'slot-not-synced': {
     severity: 'warning',
-    means: 'a standby does not have a logical slot yet that should follow a failover',
+    means:
+      'a standby cannot continue a replication slot that should follow a failover, or a promotion has lost a slot',
   },
-  'slot-keeps-wal': { severity: 'warning', means: 'a replication slot that nobody uses keeps WAL' },
+  'slot-keeps-wal': {
+    severity: 'warning',
+    means: 'a replication slot keeps WAL for a client that is absent or far behind',
+  },
   'pooler-failing': {
     severity: 'warning',
     means: 'a PgBouncer cannot be reached, or does not lead to the primary',

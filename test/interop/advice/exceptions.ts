@@ -6,10 +6,10 @@ export const withoutCommand: readonly string[] = `
   cluster-no-quorum cluster-slow cluster-unread cluster-unseen commits-unsynced copy-behind copy-not-ready copy-unconfirmed
   commits-lost data-foreign data-missing location-fatal
   database-copying database-misconfigured database-starting disk-failed disks-differ floor-unsupported grant-not-stored handler-failed
-  journal-unusable keeper-failing keeper-locked-out keeper-silent kill-unavailable lease-not-enforced lost-in-move
+  journal-unusable keeper-locked-out keeper-silent kill-unavailable lease-not-enforced lost-in-move
   members-changing no-guard no-spare-member no-standby-site not-authenticated not-confirmed one-way other-obstacle
   packet-loss pooler-failing port-closed prerequisite-auto prerequisite-manual record-unsupported
-  revoke-not-stored slot-keeps-wal slot-not-synced standby-name-taken still-stopping stop-unconfirmed takeover-excluded
+  revoke-not-stored slot-keeps-wal standby-name-taken still-stopping stop-unconfirmed takeover-excluded
   ticket-missing version-differs volume-failing webhook-failing witness-unreachable writes-stalled`
   .trim()
   .split(/\s+/);

@@ -116,6 +116,24 @@ declareTable(['postgresql'], 'the advice for PostgreSQL', databaseLab, {
     restore: () =>
       hosts.sql(standby, 'alter system reset statement_timeout; select pg_reload_conf()'),
   }),
+  'a move has lost a slot': ({ hosts, say, holder, standby }) => ({
+    problem: 'slot-not-synced',
+    runs: 'geo postgres config',
+    provoke: async () => {
+      await hosts.sql(holder, "select pg_create_physical_replication_slot('forgotten')");
+      const isNoted = () => say(standby, `grep forgotten ${DATA}.geobooth/slots.json`);
+      await waitUntil('the record of the slot', isNoted, PATIENCE);
+      await say(holder, `geo move db ${standby}`);
+    },
+    restore: () => hosts.sql(holder, "select pg_drop_replication_slot('forgotten')"),
+  }),
+  'the record of min-copies is damaged': ({ say, holder }) => ({
+    problem: 'keeper-failing',
+    runs: 'geo postgres config',
+    provoke: () =>
+      say(holder, `cd ${DATA}.geobooth && runuser -u postgres -- touch min-copies.json`),
+    restore: () => say(holder, 'geo postgres config db min-copies=1'),
+  }),
   'the standby lacks a library': ({ hosts, say, holder, standby }) => ({
     problem: 'database-differs',
     runs: 'geo postgres accept',

@@ -17,11 +17,13 @@ import {
   setUpRing,
   sites,
   TIMING,
+  untilInSync,
   untilStatus,
   type DatabaseHosts,
 } from './database-hosts.ts';
 import { addPooler, startPgBouncer } from './pgbouncer.ts';
 import { typeLines } from './stage.ts';
+import { expectNoWalGap, startWalReceiver, WAL_FOLDER } from './wal-receiver.ts';
 
 const [one, two] = sites;
 const backupsPage = readFileSync('docs/postgresql-backups.md', 'utf8');
@@ -200,11 +202,47 @@ describeWith([...needs, ...programs], 'the page on running PostgreSQL', () => {
     expect(await lostCommits(hosts, one)).toEqual([]);
   });
 
+  let stopReceiver: () => Promise<unknown>;
+  const slotsAtBoth = () => atBoth('select slot_name from pg_replication_slots');
+
+  test('Stream WAL to a backup server', async ({ task }) => {
+    typed.add(task.name);
+    await hosts.sql(one, "select pg_create_physical_replication_slot('forgotten')");
+    stopReceiver = await startWalReceiver(hosts, sites);
+    await expectNoWalGap(hosts, one);
+    const position = "select restart_lsn from pg_replication_slots where slot_name = 'backups'";
+    await expect
+      .poll(async () => new Set(await atBoth(position)).size, { timeout: 60_000 })
+      .toBe(1);
+    await hosts.cutPower(one);
+    await hosts.nextCommit(two);
+    await expectNoWalGap(hosts, two);
+    await untilStatus(hosts, two, /lost these replication slots.*: forgotten;/);
+    await hosts.say(two, 'geo postgres config db slots=backups');
+    await untilStatus(hosts, two, /^(?!.*forgotten)db up/);
+    await hosts.restorePower(one);
+    hosts.startUnits(one);
+    await untilInSync(hosts, two);
+    await hosts.sql(
+      one,
+      "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = 'forgotten'",
+    );
+    await hosts.say(two, `geo move db ${one}`);
+    await inSync();
+    await expectNoWalGap(hosts, one);
+  });
+
   test('Restore to a point in time', async ({ task }) => {
     const time = await hosts.sql(one, 'create table orders as select 7;\nselect now()');
     await hosts.sql(one, 'drop table orders');
     await type(task.name, time);
     expect(await atBoth('table orders')).toEqual(['7', '7']);
+  });
+
+  test('a backup server that has WAL which the primary lacks continues too', async () => {
+    await expectNoWalGap(hosts, one);
+    expect(await hosts.say('client', `ls ${WAL_FOLDER}/diverged`)).not.toBe('');
+    await stopReceiver();
   });
 
   test('Add a read replica', async ({ task }) => {
@@ -222,6 +260,9 @@ describeWith([...needs, ...programs], 'the page on running PostgreSQL', () => {
       );
     });
     await hosts.say('client', 'pg_dropcluster --stop 15 replica');
+    await expect.poll(slotsAtBoth, { timeout: 60_000 }).toEqual(['replica', 'replica']);
+    await hosts.say(one, 'geo postgres config db slots=');
+    await expect.poll(slotsAtBoth, { timeout: 60_000 }).toEqual(['', '']);
   });
 
   test('Upgrade to a minor version', async ({ task }) => {

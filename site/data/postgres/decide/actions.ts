@@ -1,5 +1,12 @@
 /** What a keeper can decide to do. */
-import type { KeeperTask, SharedSettings, Wal, WalChunk, WalRequest } from '../documents/notes.ts';
+import type {
+  KeeperTask,
+  SharedSettings,
+  SlotRecord,
+  Wal,
+  WalChunk,
+  WalRequest,
+} from '../documents/notes.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 
 /** `synchronous_standby_names` and `synchronized_standby_slots`. */
@@ -70,6 +77,9 @@ export type KeeperAction =
   | { kind: 'checkpoint'; readonly purpose: string; readonly switchesWal?: true }
   | { readonly kind: 'hurry-replay' }
   | { readonly kind: 'create-slot' | 'drop-slot'; readonly name: string }
+  /** Ends the connection of any client. */
+  | { readonly kind: 'advance-slot'; readonly name: string; readonly lsn: number }
+  | { readonly kind: 'note-slots'; readonly record: SlotRecord }
   | { readonly kind: 'set-aside'; readonly name: string }
   | { readonly kind: 'archive-kept' }
   | { readonly kind: 'obey'; readonly task: Exclude<KeeperTask, { kind: 'restart' }> };
@@ -121,6 +131,8 @@ export const actionTable = {
   'hurry-replay': ['sql', 'let the replay continue', 1000],
   'create-slot': ['sql', 'create a replication slot', 5000],
   'drop-slot': ['sql', 'drop a replication slot', 5000],
+  'advance-slot': ['slots', 'advance a replication slot', 5000],
+  'note-slots': ['slots', 'store the names of the replication slots', 5000],
   'set-aside': ['archive', 'set aside a file that the archive refuses', 10_000],
   'archive-kept': ['archive', 'archive WAL of a former primary', 10_000],
   obey: ['order', 'carry out a command', 0],

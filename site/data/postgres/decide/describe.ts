@@ -12,7 +12,7 @@ import { mustAskOthers } from './answers.ts';
 import { isAboutToStop } from './orders.ts';
 import { catchUpBytes, replicasOf } from './replication.ts';
 import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
-import { failoverSlotsOf } from './slots.ts';
+import { failoverSlotsOf, slotsIn } from './slots.ts';
 import { transferIn } from './wal-transfer.ts';
 import { hasFullVolume } from './volumes.ts';
 import { latestTimeline } from './wal.ts';
@@ -38,6 +38,7 @@ export function noteOf(round: KeeperRound): KeeperNote {
     ...transferIn(round),
     ...(promotion !== null && mustAskOthers(round) ? { question: promotion.question } : {}),
     failoverSlots: failoverSlotsOf(round),
+    ...slotsIn(round),
     hasStoppedCleanly: memory.hasStoppedCleanly,
     ...(checkpointFor === undefined ? {} : { checkpointFor }),
     ...(unarchivedWal?.isWhole === true && archive?.keptFiles === 0

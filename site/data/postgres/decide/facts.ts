@@ -1,5 +1,11 @@
 /** Everything that a keeper observes before it decides. The ring's record and the outcomes are older than all the rest. */
-import type { Configuration, KeeperOrder, SharedSettings, Wal } from '../documents/notes.ts';
+import type {
+  Configuration,
+  KeeperOrder,
+  SharedSettings,
+  SlotRecord,
+  Wal,
+} from '../documents/notes.ts';
 import type { PoolerRecord } from '../documents/poolers.ts';
 import type { Following, Outcome, Waiting } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
@@ -83,6 +89,7 @@ export interface Data {
   readonly minCopies?: number;
   /** The changes that this site has applied, and those of them that are still in force. */
   readonly settings?: Readonly<Record<'known' | 'offered', SharedSettings>>;
+  readonly slotRecord?: SlotRecord | undefined;
 }
 
 export interface RunningServer {
@@ -149,6 +156,8 @@ export interface Inspection {
   readonly checkpointTimeline: number;
   readonly slots: readonly Slot[];
   readonly syncsSlots: boolean;
+  /** The size of a segment, and where the oldest one begins. Absent: the slots are unknown. */
+  readonly segments?: { readonly bytes: number; readonly oldestLsn: number };
   /** null: the server does not archive. */
   readonly archive: ArchiveFacts | null;
 }
@@ -157,12 +166,16 @@ export interface Slot {
   readonly name: string;
   readonly kind: 'logical' | 'physical';
   readonly isActive: boolean;
+  /** From where it keeps the WAL; 0: it keeps none. */
+  readonly lsn: number;
   readonly keptBytes: number;
+  /** The feedback of a replica keeps dead rows through it. */
+  readonly holdsRows: boolean;
   readonly isFailover: boolean;
   readonly isSynced: boolean;
   /** It is neither temporary nor invalidated. */
   readonly isUsable: boolean;
-  /** 0 before PostgreSQL 17. */
+  /** For how long it is known to have had no client. */
   readonly idleMs: number;
 }
 

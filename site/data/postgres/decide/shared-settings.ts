@@ -30,7 +30,7 @@ export function takeSharedSettings(round: KeeperRound): void {
   if (data.settings?.known[MIN_COPIES]?.version === ASSUMED_COPIES.version)
     round.warnings.push({
       code: 'keeper-failing',
-      message: `the record of min-copies in PGDATA.geobooth was damaged, so the keeper assumes ${ASSUMED_COPIES.value}; set it again: geo postgres config ${round.setup.ticket} min-copies=${ASSUMED_COPIES.value}`,
+      message: `the record of min-copies in PGDATA.geobooth was damaged, so the keeper assumes ${ASSUMED_COPIES.value}; to set it again, run there: geo postgres config ${round.setup.ticket} min-copies=${ASSUMED_COPIES.value}`,
     });
   const settings = newerSettings(
     data.settings?.known ?? {},

@@ -1,13 +1,31 @@
-/** Lets logical slots follow a failover from PostgreSQL 17 on, and names the slots that do not. */
+/** Lets the declared physical slots follow a failover, and logical slots from PostgreSQL 17 on. Names the slots that do not. */
 import { sizeText } from '../../../../core/base/byte-size.ts';
-import type { KeeperFacts, Slot } from './facts.ts';
+import type { KeeperNote, SlotRecord } from '../documents/notes.ts';
+import type { Data, Inspection, KeeperFacts, Slot } from './facts.ts';
 import { isOwnSlot } from './names.ts';
+import { optionsIn, SLOTS } from './options.ts';
 import type { Site } from './ring-record.ts';
 import { begin, type KeeperRound } from './round.ts';
+import { latestTimeline, lsnText } from './wal.ts';
 
 /** An unused slot also keeps dead rows from being removed. A standby creates its slot again before it connects. */
 const IDLE_MS = 60_000;
 const AGAIN_MS = 1000;
+const NAMES_MAX = 50;
+
+const NO_RECORD: SlotRecord = { declared: [], expected: [], version: 0 };
+
+const declaredIn = ({ data }: KeeperFacts): readonly string[] =>
+  'fault' in data ? [] : optionsIn(data.settings?.known).slots;
+
+const isDeclared = (facts: KeeperFacts, { name, kind }: Slot): boolean =>
+  kind === 'physical' && declaredIn(facts).includes(name);
+
+/** The slots that geobooth does not tend. */
+const otherSlotsOf = (facts: KeeperFacts): readonly Slot[] =>
+  (facts.inspection?.slots ?? []).filter(
+    (one) => one.isUsable && !isOwnSlot(one.name) && !isDeclared(facts, one),
+  );
 
 export const failoverSlotsOf = ({ inspection, server }: KeeperFacts): string[] =>
   (inspection?.slots ?? [])
@@ -34,7 +52,7 @@ export function keepSlotsOfPrimary(round: KeeperRound): void {
   );
   if (missing !== undefined) begin(round, { kind: 'create-slot', name: missing }, AGAIN_MS);
   if (surplus !== undefined) begin(round, { kind: 'drop-slot', name: surplus.name }, AGAIN_MS);
-  const ofUser = slots.filter(({ name, isUsable }) => isUsable && !isOwnSlot(name));
+  const ofUser = otherSlotsOf(round);
   const staying = ofUser.filter(({ isFailover }) => !isFailover).map(({ name }) => name);
   if (staying.length > 0)
     warnings.push({
@@ -73,7 +91,7 @@ export function keepSlotsOfStandby(round: KeeperRound, { note }: Site): void {
     begin(round, { kind: 'sync-slots', isOn }, AGAIN_MS);
   warnOfUnused(
     round,
-    inspection.slots.filter((one) => one.isUsable && !one.isSynced && !isReplaced(one)),
+    otherSlotsOf(round).filter((one) => !one.isSynced && !isReplaced(one)),
   );
 }
 
@@ -85,4 +103,121 @@ function warnOfUnused({ warnings }: KeeperRound, slots: readonly Slot[]): void {
       code: 'slot-keeps-wal',
       message: `the unused slot ${name} keeps ${sizeText(keptBytes)} of WAL, and all that follows; unless its client returns to this site, drop it: SELECT pg_drop_replication_slot('${name}')`,
     });
+}
+
+type Segments = NonNullable<Inspection['segments']>;
+
+const segmentOf = (lsn: number, { bytes }: Segments): number => lsn - (lsn % bytes);
+
+/** Positions change only with the segment, because each new note is sent to all sites. */
+export function slotsIn(round: KeeperRound): Pick<KeeperNote, 'slotLsns' | 'otherSlots'> {
+  const { inspection, server, data } = round;
+  if (server?.role !== 'primary' || inspection?.segments === undefined || 'fault' in data)
+    return {};
+  const { slots, segments } = inspection;
+  const declared = slots.filter((one) => isDeclared(round, one) && one.lsn > 0);
+  const others = otherSlotsOf(round).map(({ name }) => name);
+  return {
+    slotLsns: Object.fromEntries(declared.map(({ name, lsn }) => [name, segmentOf(lsn, segments)])),
+    otherSlots: [...lostSlots(round, data), ...others].slice(0, NAMES_MAX),
+  };
+}
+
+const versionIn = ({ settings }: Data): number => settings?.known[SLOTS]?.version ?? 0;
+
+function lostSlots({ inspection }: KeeperRound, data: Data): string[] {
+  const { expected, version } = data.slotRecord ?? NO_RECORD;
+  const isPresent = (name: string): boolean =>
+    inspection?.slots.some((one) => one.name === name && one.isUsable) === true;
+  return version === versionIn(data) ? expected.filter((name) => !isPresent(name)) : [];
+}
+
+/** It runs in every role, and also while a standby replays from the archive, where a slot would otherwise keep all that WAL. */
+export function keepDeclaredSlots(round: KeeperRound): void {
+  const { inspection, server, data, warnings } = round;
+  if (inspection?.segments === undefined || !server?.session || 'fault' in data) return;
+  const isPrimary = server.role === 'primary';
+  keepRecord(round, data, isPrimary);
+  for (const name of declaredIn(round)) {
+    const slot = inspection.slots.find((one) => one.name === name);
+    if (slot === undefined) begin(round, { kind: 'create-slot', name }, AGAIN_MS);
+    else if (slot.kind === 'logical')
+      warnings.push({
+        code: 'slot-not-synced',
+        message: `the declared slot ${name} is a logical one here, and only physical slots can be declared; remove it from slots`,
+      });
+    else if (canAdvance(slot, isPrimary)) advanceSlot(round, slot, data, inspection.segments);
+    else if (!slot.isActive) begin(round, { kind: 'drop-slot', name }, AGAIN_MS);
+  }
+}
+
+/** No advance releases the rows that a replica has held at a former primary, and its feedback would hold them at the new one. */
+const canAdvance = ({ isUsable, lsn, holdsRows }: Slot, isPrimary: boolean): boolean =>
+  isUsable && lsn > 0 && (isPrimary || !holdsRows);
+
+function keepRecord(round: KeeperRound, data: Data, isPrimary: boolean): void {
+  const { ring, setup, warnings } = round;
+  const [declared, record] = [declaredIn(round), data.slotRecord ?? NO_RECORD];
+  const retired = otherSlotsOf(round).filter(
+    ({ name, kind }) => record.declared.includes(name) && kind === 'physical',
+  );
+  for (const { name, isActive } of retired)
+    if (!isActive) begin(round, { kind: 'drop-slot', name }, AGAIN_MS);
+  const expected = isPrimary ? lostSlots(round, data) : ring?.holder?.note?.otherSlots;
+  const next = {
+    ...record,
+    declared: [...declared, ...retired.map(({ name }) => name)],
+    ...(expected && { expected, version: expected.length === 0 ? 0 : versionIn(data) }),
+  };
+  if (JSON.stringify(next) !== JSON.stringify(record))
+    begin(round, { kind: 'note-slots', record: next });
+  if (isPrimary && next.expected.length > 0)
+    warnings.push({
+      code: 'slot-not-synced',
+      message: `a promotion has lost these replication slots, so their clients have stopped: ${next.expected.join(', ')}; create them again, or to dismiss this, run there: geo postgres config ${setup.ticket} slots=${declared.join()}`,
+    });
+}
+
+/**
+ * Every site keeps `keep_wal` anyway, so a slot that is limited to that needs no further room, and one that was created after the
+ * position of its client still serves it. A client that is connected gets twice as much.
+ */
+function advanceSlot(round: KeeperRound, slot: Slot, data: Data, segments: Segments): void {
+  const { server, ring, setup, warnings } = round;
+  const { name, lsn, keptBytes, isActive } = slot;
+  const [endLsn, limitBytes] = [lsn + keptBytes, Math.max(setup.keepWalBytes, 2 * segments.bytes)];
+  // A site sees no note of its own, so the primary finds none.
+  const clientLsn = new Map(Object.entries(ring?.holder?.note?.slotLsns ?? {})).get(name);
+  const wanted = segmentOf(
+    Math.max(Math.min(clientLsn ?? 0, endLsn), endLsn - limitBytes),
+    segments,
+  );
+  if (wanted > lsn && (!isActive || keptBytes > 2 * limitBytes))
+    begin(round, { kind: 'advance-slot', name, lsn: wanted });
+  if (server?.role === 'primary') warnOfClient(round, slot, data, limitBytes);
+  else if (clientLsn !== undefined && clientLsn < segments.oldestLsn)
+    warnings.push({
+      code: 'slot-not-synced',
+      message: `the client of the slot ${name} still needs the WAL from ${lsnText(clientLsn)} to ${lsnText(segments.oldestLsn)}, which this site lacks; until it has read that, a failover would leave it a gap`,
+    });
+}
+
+function warnOfClient(
+  { warnings }: KeeperRound,
+  slot: Slot,
+  { wal }: Data,
+  limitBytes: number,
+): void {
+  const { name, lsn, keptBytes, isActive, idleMs } = slot;
+  const { timeline, begin: forkLsn } = latestTimeline(wal);
+  const limit = `keep_wal (${sizeText(limitBytes)})`;
+  const fork = `; if it reports that its position is not in the server's history, remove its files with WAL after ${lsnText(forkLsn)}, where timeline ${String(timeline)} begins`;
+  const message =
+    keptBytes < limitBytes
+      ? idleMs > IDLE_MS &&
+        `the declared slot ${name} has no client, and keeps WAL up to ${limit}; start its client${forkLsn > 0 ? fork : ''}`
+      : isActive
+        ? `the client of the slot ${name} lags by more than ${limit}, so a failover would leave it a gap, as would twice that lag; raise keep_wal, or speed the client up`
+        : `the client of the slot ${name} is more than ${limit} behind, so the WAL that it has not read before ${lsnText(lsn)} is given up; if it cannot continue, start it with an empty folder, and take a new base backup`;
+  if (message !== false) warnings.push({ code: 'slot-keeps-wal', message });
 }

@@ -28,6 +28,7 @@ import { becomePrimary } from './promotion.ts';
 import type { RingRecord } from './ring-record.ts';
 import { lastedMs, noteStandby, standbyAt, type KeeperFinding, type KeeperRound } from './round.ts';
 import { noteRepair } from './repair.ts';
+import { keepDeclaredSlots } from './slots.ts';
 import { stoppedNote, stoppedReport } from './stopped-keeper.ts';
 import { keepStandby, replaceUnusableData, servesReads } from './standby.ts';
 import {
@@ -78,6 +79,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   helpOtherSites(round, objection);
   if (round.intent === 'stopped') return stoppedStep(round);
   const stall = keepServer(round, verdict);
+  keepDeclaredSlots(round);
   findTroubles(round);
   findHostTroubles(round);
   const report = reportOf(round, isFinal ? refusal : null, stall);

@@ -64,6 +64,15 @@ export const DatabaseOptions = Type.Object({
 });
 export type DatabaseOptions = Static<typeof DatabaseOptions>;
 
+export const SlotRecord = Type.Object({
+  /** The slots that the keeper tends, or has yet to drop. */
+  declared: Type.Array(Type.String()),
+  /** The `otherSlots` of the last primary. They count only while `slots` has this version, so setting that option dismisses them. */
+  expected: Type.Array(Type.String()),
+  version: Type.Number(),
+});
+export type SlotRecord = Static<typeof SlotRecord>;
+
 export const KeeperNote = Type.Object({
   /** Differs for each keeper process. */
   run: Type.String(),
@@ -98,6 +107,10 @@ export const KeeperNote = Type.Object({
   awaits: Type.Array(Type.String()),
   /** The logical slots that would work after a failover to this site, or that should. */
   failoverSlots: Type.Array(Type.String()),
+  /** Of a primary: the segment that the client of each declared slot needs next. */
+  slotLsns: Type.Optional(Type.Record(Type.String(), Type.Number())),
+  /** Of a primary: the slots that are not declared, with those that a promotion has lost. Absent: unknown. */
+  otherSlots: Type.Optional(Type.Array(Type.String())),
   /** It has written a checkpoint for this move. */
   checkpointFor: Type.Optional(Type.String()),
   /** WAL that the primary no longer has, and that this site has archived. */

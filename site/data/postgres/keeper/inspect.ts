@@ -14,7 +14,8 @@ import {
 } from '../server/control-file.ts';
 import { runAsOwner } from '../server/programs.ts';
 import { type Server, sqlText } from '../server/server.ts';
-import type { Inspection } from '../decide/facts.ts';
+import { isSegment, segmentLsn, walFiles } from '../server/wal-files.ts';
+import type { Inspection, Slot } from '../decide/facts.ts';
 import {
   archiveCommands,
   archiveFacts,
@@ -45,7 +46,9 @@ const Catalog = Type.Object({
       name: text,
       kind: Type.Enum(['logical', 'physical']),
       isActive: flag,
+      lsn: Type.Number(),
       keptBytes: Type.Number(),
+      holdsRows: flag,
       isFailover: flag,
       isSynced: flag,
       isUsable: flag,
@@ -77,7 +80,7 @@ select split_part(current_setting('server_version'), ' ', 1) "version",
     where exists (select from unnest(setconfig) one where one ~* '^synchronous_commit=(?!on|true|yes|1|remote_apply)')) unsynced,
   case when last_failed_time > coalesce(last_archived_time, '-infinity') then last_failed_wal else '' end "failedFile",
   coalesce(current_setting('sync_replication_slots', true), '') = 'on' "syncsSlots",
-  (select coalesce(json_agg(slot order by name), '[]') from (select slot_name "name", slot_type kind, active "isActive",
+  (select coalesce(json_agg(slot order by name), '[]') from (select slot_name "name", slot_type kind, active "isActive", coalesce(restart_lsn - '0/0', 0) lsn, xmin is not null "holdsRows",
       greatest(0, case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - restart_lsn) "keptBytes",
       fields @> '{"failover": true}' "isFailover", fields @> '{"synced": true}' "isSynced",
       not temporary and wal_status is distinct from 'lost' and fields->>'invalidation_reason' is null "isUsable",
@@ -165,11 +168,34 @@ function unloggedWatch(server: Server): (target: InspectionTarget) => Promise<bo
   };
 }
 
+/** The server says so only from version 17 on, and takes an advance for a use. */
+function idleWatch(): (slots: readonly Slot[], target: InspectionTarget) => readonly Slot[] {
+  let sinceMs = new Map<string, number>();
+  return (slots, { pid, isStandby }) => {
+    const [before, nowMs] = [sinceMs, performance.now()];
+    sinceMs = new Map();
+    return slots.map((slot) => {
+      if (slot.isActive) return slot;
+      const key = [slot.name, pid, isStandby].join();
+      const firstMs = before.get(key) ?? nowMs - slot.idleMs;
+      sinceMs.set(key, firstMs);
+      return { ...slot, idleMs: nowMs - firstMs };
+    });
+  };
+}
+
+function segmentsOf(server: Server, bytes: number): NonNullable<Inspection['segments']> {
+  const oldestLsn = walFiles(server)
+    .filter(isSegment)
+    .reduce((oldest, name) => Math.min(oldest, segmentLsn(name, bytes)), Infinity);
+  return { bytes, oldestLsn };
+}
+
 /** `known`: an inspection whose verdict on the configuration files still holds. */
 export function inspector(
   server: Server,
 ): (target: InspectionTarget, known: Inspected | null) => Promise<Inspected> {
-  const hasUnlogged = unloggedWatch(server);
+  const [hasUnlogged, withIdleTimes] = [unloggedWatch(server), idleWatch()];
   let checked: readonly [errors: string, verdict: string | null] = ['', null];
   let commands: ArchiveCommands | null = null;
   return async (target, known) => {
@@ -200,7 +226,8 @@ export function inspector(
     return {
       ...common,
       version,
-      slots,
+      slots: withIdleTimes(slots, target),
+      segments: segmentsOf(server, target.details.segmentBytes),
       syncsSlots,
       commands,
       configError: checked[1] ?? ruleErrors[0] ?? null,

@@ -135,6 +135,7 @@ function startAction(
     kind === 'ask-primary' ||
     kind === 'obey' ||
     kind === 'take-settings' ||
+    kind === 'advance-slot' ||
     kind === 'read-wal' ||
     kind === 'append-wal' ||
     (action.kind === 'change-record' && action.wanted.kind === 'next-floor');

@@ -16,6 +16,8 @@ import { actionTable, type ActionResult, type KeeperAction } from '../decide/act
 import type { Data, DataFault } from '../decide/facts.ts';
 import { isAsynchronous } from '../decide/nearby.ts';
 import { isOption } from '../decide/options.ts';
+import { lsnText } from '../decide/wal.ts';
+import { storeSlotRecord } from '../server/slot-record.ts';
 import { obeyPoolerOrder, type PoolerControl } from '../poolers/tend.ts';
 import {
   archiveKept,
@@ -182,7 +184,10 @@ async function maintain(parts: KeeperParts, action: KeeperAction): Promise<Actio
     });
   else if (action.kind === 'create-slot')
     await withConnection(resource, (connection) => createSlot(connection, action.name));
-  else if (action.kind === 'drop-slot') await dropSlot(resource, action.name, true);
+  else if (action.kind === 'drop-slot') await changeSlot(resource, action.name, DROP);
+  else if (action.kind === 'advance-slot')
+    await changeSlot(resource, action.name, advanceTo(action.lsn));
+  else if (action.kind === 'note-slots') storeSlotRecord(resource, action.record);
   return {};
 }
 
@@ -195,12 +200,17 @@ async function withConnection(
   await use(connection).finally(connection.close);
 }
 
-const dropSlot = (server: Server, name: string, isForced: boolean): Promise<void> =>
+/** `call` changes the slot `slot_name`, which PostgreSQL allows only while it has no client. */
+const changeSlot = (server: Server, name: string, call: string, isForced = true): Promise<void> =>
   withConnection(server, async ({ run }) => {
     const slot = `pg_replication_slots where slot_name = ${sqlText(name)}`;
     if (isForced) await run(`select pg_terminate_backend(active_pid, 5000) from ${slot}`);
-    await run(`select pg_drop_replication_slot(slot_name) from ${slot}`);
+    await run(`select ${call} from ${slot}`);
   });
+
+const DROP = 'pg_drop_replication_slot(slot_name)';
+const advanceTo = (lsn: number): string =>
+  `pg_replication_slot_advance(slot_name, greatest(restart_lsn, ${sqlText(lsnText(lsn))}))`;
 
 const useOf = ({ resource, inspected }: Watched): ServerUse => ({
   isSynchronous: !isAsynchronous(resource),
@@ -216,7 +226,7 @@ async function obey(
   const server = watched.resource;
   if (task.kind === 'rotate-password') return beginRotation(secrets);
   if (task.kind === 'read-files') return { files: configurationFiles(server) };
-  if (task.kind === 'drop-slot') return dropSlot(server, task.name, false).then(() => ({}));
+  if (task.kind === 'drop-slot') return changeSlot(server, task.name, DROP, false).then(() => ({}));
   if (Object.keys(task.changes).some(isOption))
     return obeyOptionsTask(server, task, useOf(watched));
   await inspectNow(watched);

@@ -10,6 +10,8 @@ import {
 } from '../../../../core/host/owned-files.ts';
 import { setOwnLines, writeSettings } from '../server/replication-settings.ts';
 import { STANDBY_SIGNAL, timelineFile, type Server } from '../server/server.ts';
+import { slotRecordOf } from '../server/slot-record.ts';
+import { isOwnSlot } from '../decide/names.ts';
 import { NO_FLOOR } from '../../../../core/ring/wire/floor.ts';
 import type { LocalDatabase } from './host-steps.ts';
 import { must } from './database.ts';
@@ -30,8 +32,9 @@ export function leaveReplication(server: Server, isWritable: boolean): void {
   setOwnLines(server, server.config, {});
   // Nothing would read these slots any more, and they would keep all WAL.
   const slots = join(server.pgdata, 'pg_replslot');
-  for (const name of listAsOwner(server.owner, slots).filter((one) =>
-    /^geobooth_[0-9a-f]{8}$/.test(one),
+  const copies = isWritable ? [] : (slotRecordOf(server)?.declared ?? []);
+  for (const name of listAsOwner(server.owner, slots).filter(
+    (one) => isOwnSlot(one) || copies.includes(one),
   ))
     removeAsOwner(server.owner, join(slots, name));
   const signal = join(server.pgdata, STANDBY_SIGNAL);

@@ -10,6 +10,7 @@ import { configured, postmasterOf, poolersFile, serviceFile } from '../server/se
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
 import { minCopiesFile, sharedSettingsFile } from '../server/shared-settings.ts';
+import { slotRecordFile } from '../server/slot-record.ts';
 import { keepersOf } from './keepers.ts';
 import { forgetSites } from './site-access.ts';
 import { usesOwnCertificate } from '../server/own-certificate.ts';
@@ -36,6 +37,7 @@ const OWN_FILES = [
   serviceFile,
   sharedSettingsFile,
   minCopiesFile,
+  slotRecordFile,
   poolersFile,
   hostFile,
   acceptedFile,

@@ -13,6 +13,7 @@ import {
   walFolder,
 } from './server.ts';
 import { readSharedSettings } from './shared-settings.ts';
+import { slotRecordOf } from './slot-record.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
 import { NO_STANDBY } from '../decide/names.ts';
 import { optionsIn } from '../decide/options.ts';
@@ -114,6 +115,7 @@ export function dataReader(server: Server): (question: DataQuestion) => Data {
       loss: recentLossOf(server),
       losslessTimelines: losslessTimelinesOf(server),
       settings,
+      slotRecord: slotRecordOf(server),
       minCopies: optionsIn(settings.known).minCopies,
       isCleanPrimary:
         control.state === 'shut down' && backup === null && !hasFile(server, STANDBY_SIGNAL),
