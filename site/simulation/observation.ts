@@ -22,6 +22,8 @@ export type Observation =
       readonly from: string;
       readonly message: RingMessage;
     }
+  /** The daemon of `host` gets the report for which it has asked another one. */
+  | { readonly kind: 'reported'; readonly host: string; readonly from: string }
   /** It met a cut. */
   | {
       readonly kind: 'lost';

@@ -30,6 +30,8 @@ export interface Plan {
   readonly hasDatabase?: boolean;
   /** That database has `replication: nearby` with this `max-lag`. */
   readonly nearbyLagBytes?: number;
+  /** The `min-copies` of that database. */
+  readonly minCopies?: number;
   /** That database is a service on DRBD. */
   readonly hasDrbd?: boolean;
   /** The sites that have a connection pooler for that database. */

@@ -1,6 +1,7 @@
 /** What a seed stands for: a plan drawn freely, or around a directed plan. */
 import { DATABASE_THEME, drawDatabasePlan } from './database/draw-database.ts';
 import { RECOVERY_THEME, drawRecoveryPlan } from './database/draw-recovery.ts';
+import { SLOW_LINKS_THEME, drawSlowLinksPlan } from './database/draw-slow-links.ts';
 import { DRBD_THEME, drawDrbdPlan } from './drbd/draw-drbd.ts';
 import { LOCATIONS_THEME, drawLocationsPlan } from './draw-locations.ts';
 import { drawPlan } from './draw-plan.ts';
@@ -18,6 +19,7 @@ export const FREE_THEMES = [
   DRBD_THEME,
   SHORT_LEASE_THEME,
   LOCATIONS_THEME,
+  SLOW_LINKS_THEME,
 ];
 
 export interface ThemedSeed {
@@ -33,6 +35,7 @@ export function planOfSeed({ seed, theme }: ThemedSeed): Plan {
   if (theme === DRBD_THEME) return drawDrbdPlan(seed);
   if (theme === SHORT_LEASE_THEME) return drawShortLeasePlan(seed);
   if (theme === LOCATIONS_THEME) return drawLocationsPlan(seed);
+  if (theme === SLOW_LINKS_THEME) return drawSlowLinksPlan(seed);
   if (theme === WITNESS_THEME) return drawWitnessPlan(seed);
   if (theme === null) return drawPlan(seed);
   const scenario = scenarioNamed(theme);

@@ -82,6 +82,7 @@ function describe(ring: Ring, seen: Observation): string | null {
       return `CLUSTER ${granted ? 'granted' : 'revoked'}${renewed} in term ${String(term)}${until}`;
     }
     case 'granting':
+    case 'reported':
       return null;
     case 'resource':
       return `RESOURCES ${seen.state}: ${seen.why}`;

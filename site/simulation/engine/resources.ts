@@ -44,6 +44,8 @@ export interface ServiceModel {
   ) => () => void;
   /** Returns the function to call when the action ends. */
   readonly lower: (action: 'demote' | 'stop') => () => void;
+  /** True: that action takes longer than usual, and has not ended. */
+  readonly isLowering?: () => boolean;
   readonly kill: () => void;
   /** Kills a running promotion, after which a probe finds the service unpromoted. False: none runs. Absent: it continues. */
   readonly interruptPromotion?: () => boolean;

@@ -46,7 +46,11 @@ export function createConnections(ring: Ring): (scene: DaemonScene, defer: Defer
       };
       const reply = (answer: Result<ClientAnswer, Problem>): void => {
         const put = inbox.expect();
-        carry(server, host, () => put(answer));
+        carry(server, host, () => {
+          if (answer.ok && request.command === 'report' && isOpen())
+            ring.observe({ kind: 'reported', host: host.name, from: server.name });
+          put(answer);
+        });
       };
       const refuse = (): void => reply(err(problem('no-connection', 'no daemon listens')));
       const deliver = (): void => {

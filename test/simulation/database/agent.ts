@@ -8,15 +8,10 @@ import {
 import type { ServiceModel } from '../../../site/simulation/engine/resources.ts';
 import { chance } from '../../../site/simulation/engine/streams.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
-import { startKeeper, type SimulatedKeeper } from './keeper.ts';
+import { shutdownLimits, startKeeper, type SimulatedKeeper } from './keeper.ts';
 import type { AskDaemon } from './link.ts';
-import {
-  stopCleanly,
-  suffers,
-  type DatabaseSite,
-  type DatabaseWorld,
-  type DataDisk,
-} from './server.ts';
+import { suffers, type DatabaseSite, type DatabaseWorld, type DataDisk } from './server.ts';
+import { stopCleanly } from './stream.ts';
 
 export interface SiteAgent extends ServiceModel {
   readonly site: DatabaseSite;
@@ -54,7 +49,11 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
   const supervise = (): void => {
     time.after(SUPERVISE_EVERY_MS, supervise);
     if (agent.keeper === null) return;
-    const step = stepSupervisor(supervisor, supervised(agent.keeper), time.nowMs());
+    const step = stepSupervisor(
+      supervisor,
+      supervised(agent.keeper, suffers(world, site, 'frozen')),
+      time.nowMs(),
+    );
     supervisor = step.memory;
     if (step.restart === null) return;
     world.ledger.trace(site, `the keeper is replaced: ${step.restart}`);
@@ -86,15 +85,20 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
     },
     lower: (kind) => {
       world.ledger.trace(site, `agent: ${kind}`);
-      if (chance(world.random, 0.6)) stopCleanly(world, site);
+      const isClean = chance(world.random, 0.6) && !suffers(world, site, 'frozen');
+      if (isClean) stopCleanly(world, site, shutdownLimits(agent.keeper));
       if (chance(world.random, 0.5)) takeSnapshot(agent);
+      const closing = isClean ? site.process : null;
       agent.kill();
+      site.process = closing;
       return () => {
+        site.process = null;
         if (kind === 'demote') beginStandby();
         else if (!site.isDown) renewKeeper();
         isStopUnfinished = hostOf(world.ring, site.name).service.stopFaults > 0;
       };
     },
+    isLowering: () => Boolean(site.process?.shutdown),
     kill: () => {
       action?.end(false);
       endKeeper(agent);
@@ -117,13 +121,13 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
   return agent;
 }
 
-const supervised = (keeper: SimulatedKeeper | null) =>
+const supervised = (keeper: SimulatedKeeper | null, waitsForDisk: boolean) =>
   keeper?.isAlive === true
     ? {
         pid: keeper.pid,
         heartbeat: keeper.steps === 0 ? null : String(keeper.steps),
         movedBytes: null,
-        waitsForDisk: false,
+        waitsForDisk,
       }
     : null;
 

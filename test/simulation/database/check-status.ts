@@ -21,6 +21,21 @@ const isGreen = ({ level, verdict }: Status): boolean =>
 const saysUp = ({ level, verdict }: Status): boolean =>
   level !== 'unknown' && verdict?.state === 'up' && verdict.text.startsWith('up at');
 
+/** undefined: the member does not answer. */
+async function statusAt(ring: Ring, host: Host): Promise<Status | undefined> {
+  const { running } = host;
+  const reports = running !== null && host.paused === null ? await reportsOf(running) : undefined;
+  if (running === null || reports === undefined) return undefined;
+  const { member } = running;
+  const document = ringDocument(member, momentAt(ring, host));
+  return readiness({ config: member.setup.config, ring: document, reports }).tickets[0];
+}
+
+export async function isCheckOk(ring: Ring, host: Host): Promise<boolean> {
+  const status = await statusAt(ring, host);
+  return status !== undefined && isGreen(status);
+}
+
 /**
  * Returns the function to call regularly. `servedMs`: when the last of the ways to the database has carried a commit. `partly` says what
  * has failed if only that time is old.
@@ -34,18 +49,14 @@ export function checkStatus(
   const untrueSinceMs = new Map<Host, number>();
   let [askedMs, outageMs] = [0, 0];
   const ask = async (host: Host, servedMs: number): Promise<void> => {
-    const { running } = host;
     const before = untrueSinceMs.get(host);
     untrueSinceMs.delete(host);
-    const reports = running !== null && host.paused === null ? await reportsOf(running) : undefined;
-    if (running === null || reports === undefined || outageMs !== servedMs) return;
-    const { member } = running;
-    const document = ringDocument(member, momentAt(ring, host));
-    const [status] = readiness({ config: member.setup.config, ring: document, reports }).tickets;
+    const status = await statusAt(ring, host);
+    if (status === undefined || outageMs !== servedMs) return;
     // The first answer stands for the time since the last commit.
     const sinceMs = before ?? (askedMs - servedMs < 2 * ASK_EVERY_MS ? servedMs : scene.nowMs());
     const isDown = ledger.book.acknowledgedMs <= sinceMs;
-    if (status === undefined || !(isDown ? saysUp(status) : isGreen(status))) return;
+    if (!(isDown ? saysUp(status) : isGreen(status))) return;
     untrueSinceMs.set(host, sinceMs);
     if (scene.nowMs() - sinceMs >= UNTRUE_MS)
       scene.report(

@@ -9,7 +9,8 @@ import { promotedRoles } from '../control/own-report.ts';
 import { createAgent, followResource, takeSnapshot, type SiteAgent } from './agent.ts';
 import { checkRecovery } from './check-recovery.ts';
 import { checkStatus } from './check-status.ts';
-import { dataFaults, revert, type Trouble } from './faults.ts';
+import { checkWaits } from './check-waits.ts';
+import { allFaults, revert, type Trouble } from './faults.ts';
 import { commitLedger } from './ledger.ts';
 import { daemonAsker, isWorking } from './link.ts';
 import { poolerRecordOf, serveClients } from './poolers.ts';
@@ -17,14 +18,12 @@ import { watchReach } from './reach.ts';
 import { firstRecord } from './records.ts';
 import {
   CONDITIONS,
-  runServer,
   suffers,
   type DatabaseSite,
   type DatabaseWorld,
   type DataDisk,
 } from './server.ts';
-
-const TICK_MS = 400;
+import { runServer, TICK_MS } from './stream.ts';
 
 export const keptDatabase = (
   ring: Ring,
@@ -46,6 +45,7 @@ export const keptDatabase = (
     // A script that acts on the database itself also decides what it expects.
     const recovery = onCreate === undefined ? checkRecovery(world, scene, all) : null;
     const status = onCreate === undefined ? checkStatus(world, scene) : null;
+    const waits = onCreate === undefined ? checkWaits(world, scene) : null;
     const { book } = world.ledger;
     const tick = (): void => {
       for (const one of plain) followResource(world, one);
@@ -61,6 +61,7 @@ export const keptDatabase = (
       // On a host where nothing of geobooth has started, nobody can redirect the pooler. Status must still be true.
       recovery?.tick(servedMs(world.sites.filter(({ awaitsDaemon }) => !awaitsDaemon)));
       status?.(servedMs(world.sites));
+      waits?.tick();
       scene.after(TICK_MS, tick);
     };
     scene.after(TICK_MS, tick);
@@ -71,6 +72,7 @@ export const keptDatabase = (
         world.reach.observe(seen);
         world.ledger.observe(seen);
         recovery?.observe(seen);
+        waits?.observe(seen);
         if (seen.kind === 'resource') for (const one of plain) followResource(world, one);
         if (seen.kind === 'fault') strike(seen);
       },
@@ -96,6 +98,9 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
       location: hostOf(ring, name).member.location,
       disk: first,
       process: null,
+      linkLimits: [],
+      sentMs: 0,
+      received: first.last,
       isDown: false,
       awaitsDaemon: false,
       poolers,
@@ -113,6 +118,8 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
     reach,
     chunks: [],
     nearbyLagBytes: scene.plan.nearbyLagBytes,
+    minCopies: scene.plan.minCopies ?? 1,
+    load: { untilMs: 0 },
     random: stream(scene.plan.seed, 'database'),
     ticket: scene.plan.tickets[0]?.name ?? '',
     ledger: commitLedger({ ring, sites, reach }, scene, first),
@@ -145,7 +152,7 @@ function faultStriker(world: DatabaseWorld, all: readonly SiteAgent[]) {
     return () => count(-1);
   };
   const begin = (item: PlanItem, agent: SiteAgent): (() => void) | undefined => {
-    if (item.kind === 'data') return dataFaults[item.trouble as Trouble](world, agent, all);
+    if (item.kind === 'data') return allFaults[item.trouble as Trouble](world, agent, all);
     if (item.kind === 'reboot' || item.kind === 'power-loss') return switchOff(agent);
     if (item.kind !== 'restore' || !item.isBooted) return undefined;
     const { disk } = agent.site;

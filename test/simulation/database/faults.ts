@@ -112,7 +112,33 @@ export const dataFaults = {
   },
 } satisfies Record<string, DataFault>;
 
-export type Trouble = keyof typeof dataFaults;
+const slowLink =
+  (megabits: number): DataFault =>
+  (_, { site }) => {
+    const limit = megabits * 125;
+    site.linkLimits = [...site.linkLimits, limit];
+    return () =>
+      void (site.linkLimits = site.linkLimits.toSpliced(site.linkLimits.indexOf(limit), 1));
+  };
+
+/** With these, every process still works, so commits must continue. */
+export const loadFaults = {
+  'link of 1 Mbit/s': slowLink(1),
+  'link of 10 Mbit/s': slowLink(10),
+  'bulk load': ({ load, ring }) => {
+    load.untilMs = Infinity;
+    return () => void (load.untilMs = ring.time.nowMs());
+  },
+  'paused replay': (_, { site: { process, disk } }) => {
+    if (process?.role !== 'standby') return undefined;
+    process.pausedLsn ??= disk.last.lsn;
+    return () => void (process.pausedLsn = null);
+  },
+} satisfies Record<string, DataFault>;
+
+export const allFaults = { ...dataFaults, ...loadFaults, 'frozen disk': lasting('frozen') };
+
+export type Trouble = keyof typeof allFaults;
 
 /** Every plan has snapshots, and some of the other faults. */
 export const drawTroubles = (random: Random): string[] =>

@@ -16,17 +16,16 @@ import type { Due } from '../../../site/simulation/engine/events.ts';
 import { isWorking, linkToRing, once, type AskDaemon, type SimulatedLink } from './link.ts';
 import { wallMs } from '../../../site/simulation/engine/host-clock.ts';
 import { poolerControl } from './poolers.ts';
-import { firstRecord, hasRecord, recordAt, timelineAt } from './records.ts';
+import { firstRecord, hasRecord, RECORD_BYTES, recordAt, timelineAt } from './records.ts';
 import {
   applyToModel,
-  carry,
   observeModel,
-  oldestLsnFor,
   suffers,
   walOf,
   type DatabaseSite,
   type DatabaseWorld,
 } from './server.ts';
+import { bytesPerMs, carry, oldestLsnFor, stopCleanly } from './stream.ts';
 
 export interface SimulatedKeeper {
   readonly pid: number;
@@ -87,6 +86,7 @@ export function startKeeper(
   const decide = (): void => {
     due = null;
     if (!isWorking(keeper)) return;
+    if (suffers(world, site, 'frozen')) return sleep(PAUSE_MS_MIN);
     const wanted = intent();
     keeper.steps += 1;
     const step = (keeper.last = stepKeeper(keeper.last?.memory ?? newKeeperMemory, {
@@ -157,6 +157,7 @@ function perform(
   const { process } = site;
   const finish = (): void => {
     if (!isWorking(keeper)) return;
+    if (action.kind === 'stop') stopCleanly(world, site, shutdownLimits(keeper));
     if (site.process === process && isHeldUp(world, site, action))
       return void world.ring.time.after(500, finish);
     if (action.kind === 'copy')
@@ -174,11 +175,17 @@ function perform(
   world.ring.time.after(skewed(world.random, 5, 800), finish);
 }
 
-const isHeldUp = (world: DatabaseWorld, site: DatabaseSite, { kind }: KeeperAction): boolean =>
-  kind === 'checkpoint'
-    ? suffers(world, site, 'checkpointing')
-    : kind === 'promote' &&
-      (suffers(world, site, 'promotionHangs') || site.process?.isRecovering === true);
+export const shutdownLimits = (_keeper: SimulatedKeeper | null) => (): number => Infinity;
+
+function isHeldUp(world: DatabaseWorld, site: DatabaseSite, { kind }: KeeperAction): boolean {
+  if (suffers(world, site, 'frozen')) return true;
+  if (kind === 'stop') return site.process !== null;
+  if (kind === 'checkpoint') return suffers(world, site, 'checkpointing');
+  return (
+    kind === 'promote' &&
+    (suffers(world, site, 'promotionHangs') || site.process?.isRecovering === true)
+  );
+}
 
 /** The old data is gone at once, and the new data is usable only at the end. */
 function copyData(
@@ -192,7 +199,8 @@ function copyData(
   world.ledger.replace(site, source);
   site.process = null;
   site.disk = { ...site.disk, last: firstRecord(), isCleanPrimary: false, isHalfCopied: true };
-  world.ring.time.after(skewed(world.random, 500, 10_000), () => {
+  const transferMs = source.disk.last.lsn / bytesPerMs(source, site);
+  world.ring.time.after(skewed(world.random, 500, 10_000) + transferMs, () => {
     const finish = once(world, done, { failure: 'the connection has broken' });
     carry(world, source, site, () => {
       if (!isWorking(keeper) || keeper.last?.memory.running.main?.kind !== 'copy') return;
@@ -213,7 +221,9 @@ function transferWal(
   const { last } = site.disk;
   if (action.kind === 'read-wal') {
     const { request } = action;
-    const record = recordAt(last, request.from + CHUNK_BYTES);
+    const small = recordAt(last, request.from + CHUNK_BYTES);
+    const record =
+      small.lsn > request.from ? small : recordAt(last, request.from + RECORD_BYTES.bulk);
     const bytes = String(world.chunks.push({ record, from: site }) - 1);
     return {
       chunk: { request, timeline: timelineAt(last), until: record.lsn, bytes, histories: {} },

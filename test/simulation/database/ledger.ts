@@ -17,6 +17,7 @@ export const SNAPSHOT_LOSSES = 'seeds that lose a commit under the exception for
 
 /** Reports that a fault has delayed arrive within this time after its end. */
 const AFTERMATH_MS = 15_000;
+const KEEPER_MS = 60_000;
 /** Within this time, a healthy ring has stored a floor above a commit. */
 const FLOOR_MS = 5000;
 
@@ -55,15 +56,18 @@ export function commitLedger(
     hostOf(ring, site.name)
       .running?.member.tickets.get(ticket?.name ?? '')
       ?.state.copies?.behind.includes(hostOf(ring, other.name).member.id) !== true;
+  /** postgresql-failures.md: its daemon does not answer, or its keeper has had a minute to do so. */
+  const isSilent = (one: DatabaseSite, to: DatabaseSite): boolean =>
+    !reach.isAnswering(one.name, to.name) ||
+    (one.untilMs.frozen > scene.nowMs() - AFTERMATH_MS &&
+      scene.nowMs() - (grantedMs.get(to.name) ?? Infinity) >= KEEPER_MS);
   /** Why no current site could reveal the snapshot; null: one could. */
   const whyUnrevealed = (site: DatabaseSite): string | null => {
     const others = sites.filter(
       (other) => hasRecord(other.disk.last, book.acknowledged) && isCurrentFor(site, other),
     );
     if (others.length === 0) return 'of the only current copy';
-    return others.every(({ name }) => reach.wasSilent(name, site.name, AFTERMATH_MS))
-      ? 'while the others are silent'
-      : null;
+    return others.every((one) => isSilent(one, site)) ? 'while the others are silent' : null;
   };
   const hasForgotten = (name: string): boolean =>
     (book.forgotMs.get(name) ?? -Infinity) >= book.settledMs;
@@ -89,9 +93,7 @@ export function commitLedger(
     );
     return (
       owners.length > 1 &&
-      owners.every(
-        (one) => hasLostData(one) || reach.wasSilent(one.name, site.name, AFTERMATH_MS),
-      ) &&
+      owners.every((one) => hasLostData(one) || isSilent(one, site)) &&
       (site.warnsOfLoss === true || owners.some((one) => book.reverted.has(one)))
     );
   };
@@ -130,6 +132,13 @@ export function commitLedger(
       lostMs: excuse === 'the loss of a location' ? book.lostMs : scene.nowMs(),
     });
   };
+  /** What counts is what each site has received, because it may have lost its disk since. */
+  const checkCopies = (site: DatabaseSite, record: WalRecord): void => {
+    const { minCopies = 1 } = scene.plan;
+    const mayHave = (one: DatabaseSite): boolean => hasRecord(one.received, record);
+    if (minCopies > 1 && sites.filter((one) => one !== site && mayHave(one)).length < minCopies - 1)
+      scene.report(`${site.name} acknowledges a commit that too few sites have`);
+  };
   const force = (host: string): void => {
     book.forced.add(host);
     [book.orphan, book.calmMs] = [null, Math.max(book.calmMs, scene.nowMs())];
@@ -157,7 +166,10 @@ export function commitLedger(
       if (book.reverted.has(from) && !hasRecord(to.disk.last, book.acknowledged))
         book.reverted.add(to);
     },
-    mark: (by: DatabaseSite, address: string): void => void book.markers.set(address, by),
+    mark: (by: DatabaseSite, address: string): void => {
+      scene.measure('marks', 1);
+      book.markers.set(address, by);
+    },
     trace: ({ name }: DatabaseSite, message: string): void =>
       ring.observe({
         kind: 'logged',
@@ -174,6 +186,7 @@ export function commitLedger(
       scene.measure('commits', 1);
       book.primary = site;
       judge(site, site.disk);
+      checkCopies(site, record);
       if (record.lsn > book.acknowledged.lsn)
         [book.acknowledged, book.acknowledgedMs] = [record, nowMs];
       for (const one of book.reverted)

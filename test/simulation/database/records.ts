@@ -13,9 +13,16 @@ export const firstRecord = (): WalRecord => ({
   branches: [{ timeline: 1, begin: 0 }],
 });
 
-export const nextRecord = (previous: WalRecord, timeline?: number): WalRecord => ({
+/** A small transaction, and a part of a bulk load. */
+export const RECORD_BYTES = { small: 136, bulk: 32_776 } as const;
+
+export const nextRecord = (
+  previous: WalRecord,
+  timeline?: number,
+  bytes: number = RECORD_BYTES.small,
+): WalRecord => ({
   previous,
-  lsn: previous.lsn + 136,
+  lsn: previous.lsn + bytes,
   branches:
     timeline === undefined
       ? previous.branches

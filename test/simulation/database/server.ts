@@ -6,7 +6,7 @@ import type { Inspection, KeeperFacts } from '../../../site/data/postgres/decide
 import { type Following } from '../../../site/data/postgres/decide/actions.ts';
 import { NO_STANDBY } from '../../../site/data/postgres/decide/names.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
-import { chance, skewed } from '../../../site/simulation/engine/streams.ts';
+import { skewed } from '../../../site/simulation/engine/streams.ts';
 import type { CommitLedger } from './ledger.ts';
 import type { StoredPoolers } from '../../../site/data/postgres/decide/poolers.ts';
 import type { PoolerProcess } from './poolers.ts';
@@ -25,6 +25,13 @@ export interface DataDisk {
   readonly isHalfCopied?: boolean;
 }
 
+interface ModelSender {
+  readonly lsn: number;
+  readonly replayLsn: number;
+  readonly isStreaming: boolean;
+  readonly heardMs: number;
+}
+
 export interface ServerProcess {
   role: 'primary' | 'standby';
   /** The setting in force, and whether the checkpointer has told the backends that it is not empty. */
@@ -32,9 +39,13 @@ export interface ServerProcess {
   isWaiting: boolean;
   following: Following | null;
   streamedMs: number;
-  readonly senders: Map<Following, { readonly lsn: number; readonly heardMs: number }>;
+  readonly senders: Map<Following, ModelSender>;
   checkpointTimeline: number;
-  acknowledgedLsn: number;
+  /** Those that wait, the oldest first. */
+  commits: { readonly lsn: number; readonly atMs: number }[];
+  /** Where the replay stands still; null: it has replayed all WAL. */
+  pausedLsn: number | null;
+  shutdown: { readonly sinceMs: number; readonly limitMs: (name: string) => number } | null;
   /** It has not finished the recovery with which it starts. */
   isRecovering: boolean;
   /** Rises while that recovery advances. */
@@ -53,6 +64,11 @@ export interface DatabaseSite {
   obey?: (task: KeeperTask) => ActionResult;
   /** Until when each of these faults lasts. */
   readonly untilMs: Record<Condition, number>;
+  /** The rates of the faults that slow its link, in bytes per ms. */
+  linkLimits: readonly number[];
+  /** When WAL was last sent to it, and the last record that has arrived. */
+  sentMs: number;
+  received: WalRecord;
   /** Its host is switched off. */
   isDown: boolean;
   /** Its daemon has not run since the host was last switched off. */
@@ -75,6 +91,7 @@ export const CONDITIONS = [
   'startIsSlow',
   'promotionFails',
   'promotionHangs',
+  'frozen',
 ] as const;
 
 export type Condition = (typeof CONDITIONS)[number];
@@ -87,12 +104,14 @@ export interface DatabaseWorld {
   readonly ledger: CommitLedger;
   readonly reach: Reach;
   readonly nearbyLagBytes?: number | undefined;
+  readonly minCopies: number;
+  /** A bulk load runs at any primary until then. */
+  readonly load: { untilMs: number };
   /** All that keepers have read for each other. */
   readonly chunks: { readonly record: WalRecord; readonly from: DatabaseSite }[];
 }
 
-const SENDER_TIMEOUT_MS = 3000;
-const KEPT_BYTES = 1024;
+export const SENDER_TIMEOUT_MS = 3000;
 
 export const suffers = ({ ring }: DatabaseWorld, site: DatabaseSite, fault: Condition): boolean =>
   ring.time.nowMs() < site.untilMs[fault];
@@ -108,7 +127,9 @@ export const startedProcess = (
   streamedMs: -Infinity,
   senders: new Map(),
   checkpointTimeline: timelineAt(last),
-  acknowledgedLsn: last.lsn,
+  commits: [],
+  pausedLsn: null,
+  shutdown: null,
   isRecovering: false,
   recoveredBytes: 0,
 });
@@ -120,110 +141,13 @@ export function reloadLater(world: DatabaseWorld, site: DatabaseSite): void {
   });
 }
 
-function recover(world: DatabaseWorld, site: DatabaseSite, process: ServerProcess): void {
-  if (suffers(world, site, 'startHangs')) return;
-  process.recoveredBytes += 1 << 20;
-  process.isRecovering = suffers(world, site, 'startIsSlow');
-}
-
-/** A primary writes, sends and acknowledges. */
-export function runServer(world: DatabaseWorld, site: DatabaseSite, onCommit: () => void): void {
-  const { process } = site;
-  if (process === null) return;
-  if (!suffers(world, site, 'checkpointing')) process.isWaiting = process.names !== '';
-  if (process.isRecovering) return recover(world, site, process);
-  if (process.role !== 'primary') return;
-  for (const [key, { heardMs }] of process.senders)
-    if (world.ring.time.nowMs() - heardMs > SENDER_TIMEOUT_MS) process.senders.delete(key);
-  if (chance(world.random, 0.7) && !suffers(world, site, 'full'))
-    site.disk = { ...site.disk, last: nextRecord(site.disk.last) };
-  if (chance(world.random, 0.75)) sendWal(world, site, process);
-  const confirmedBy = (name: string): number =>
-    Math.max(0, ...[...process.senders].map(([key, { lsn }]) => (key.name === name ? lsn : 0)));
-  const lsn = process.isWaiting
-    ? Math.min(...(process.names.match(/geobooth_\w+/g) ?? ['']).map(confirmedBy))
-    : site.disk.last.lsn;
-  if (lsn <= process.acknowledgedLsn) return;
-  process.acknowledgedLsn = lsn;
-  world.ledger.acknowledge(site, recordAt(site.disk.last, lsn));
-  onCommit();
-}
-
-/** Where the WAL begins that the primary has kept, as far as that matters to the standby. */
-export const oldestLsnFor = (
-  world: DatabaseWorld,
-  standby: DatabaseSite,
-  primary: DatabaseSite,
-): number => (suffers(world, standby, 'lacksWal') ? primary.disk.last.lsn - KEPT_BYTES : 0);
-
-export function carry(
-  world: DatabaseWorld,
-  from: DatabaseSite,
-  to: DatabaseSite,
-  arrive: () => void,
-): void {
-  if (![from, to].some((one) => suffers(world, one, 'broken')))
-    world.ring.links.carry(from.name, to.name, arrive);
-}
-
-const DISTANT_LAG_BYTES = 500;
-
-/** A standby in another location is often a few records behind. */
-function lastSent({ random }: DatabaseWorld, from: DatabaseSite, to: DatabaseSite): WalRecord {
-  const { last } = from.disk;
-  if (from.location === to.location || chance(random, 0.4)) return last;
-  return recordAt(last, Math.max(to.disk.last.lsn, last.lsn - DISTANT_LAG_BYTES * random.next()));
-}
-
-/** Like PostgreSQL, a standby compares only the numbers of timelines and positions. */
-function sendWal(
-  world: DatabaseWorld,
-  from: DatabaseSite,
-  sender: ServerProcess,
-  isClosing = false,
-): void {
-  const [{ system }, { nowMs }] = [from.disk, world.ring.time];
-  for (const to of world.sites) {
-    const following = to.process?.following;
-    if (following?.host !== from.address || to.process?.isRecovering === true) continue;
-    if (suffers(world, to, 'full') || to.disk.last.lsn < oldestLsnFor(world, to, from)) continue;
-    const last = isClosing ? from.disk.last : lastSent(world, from, to);
-    carry(world, from, to, () => {
-      const own = to.disk.last;
-      if (
-        to.process?.following !== following ||
-        to.disk.system !== system ||
-        own.lsn > last.lsn ||
-        timelineAt(recordAt(last, own.lsn)) !== timelineAt(own)
-      )
-        return;
-      if (!hasRecord(last, own)) return world.ledger.confuse(to);
-      [to.disk, to.process.streamedMs] = [{ ...to.disk, last }, isClosing ? -Infinity : nowMs()];
-      carry(world, to, from, () =>
-        sender.senders.set(following, {
-          lsn: Math.max(last.lsn, sender.senders.get(following)?.lsn ?? 0),
-          heardMs: nowMs(),
-        }),
-      );
-    });
-  }
-}
-
-export function stopCleanly(world: DatabaseWorld, site: DatabaseSite): void {
-  if (site.process?.role === 'primary' && !site.process.isRecovering) {
-    site.disk = { ...site.disk, last: nextRecord(site.disk.last), isCleanPrimary: true };
-    sendWal(world, site, site.process, true);
-  }
-  site.process = null;
-}
-
 export const walOf = ({ system, last }: DataDisk): Wal => ({
   system,
   branches: last.branches,
   end: last.lsn,
 });
 
-const dataOf = (disk: DataDisk): KeeperFacts['data'] =>
+const dataOf = (disk: DataDisk, minCopies: number): KeeperFacts['data'] =>
   disk.isHalfCopied === true
     ? { fault: 'half-rewound', detail: 'a new copy has not ended' }
     : {
@@ -233,6 +157,7 @@ const dataOf = (disk: DataDisk): KeeperFacts['data'] =>
         ownTimeline: disk.ownTimeline,
         losslessTimelines: disk.losslessTimelines ?? [],
         isCleanPrimary: disk.isCleanPrimary,
+        minCopies,
         written: { names: disk.names, slots: '' },
       };
 
@@ -245,7 +170,7 @@ export function observeModel(
   return {
     isDiskFull: suffers(world, site, 'full'),
     ...(suffers(world, site, 'full') && { writes: { committed: 0, aborted: 1 } }),
-    data: dataOf(disk),
+    data: dataOf(disk, world.minCopies),
     inspection: {
       ...quietInspection,
       ignoresReloads: hasTypo && !isLockedOut,
@@ -254,7 +179,7 @@ export function observeModel(
     },
     server: process && {
       role: process.role,
-      isOpen: !process.isRecovering,
+      isOpen: !process.isRecovering && process.shutdown === null,
       isInCrashRecovery: process.isRecovering,
       ...(process.isRecovering && { progress: String(process.recoveredBytes) }),
       usesSlot: false,
@@ -262,23 +187,23 @@ export function observeModel(
       isStreaming: world.ring.time.nowMs() - process.streamedMs < SENDER_TIMEOUT_MS,
       login: isLockedOut ? { kind: 'refused', forMs: 5000, why: 'a password' } : null,
       session:
-        isLockedOut || process.isRecovering
+        isLockedOut || process.isRecovering || process.shutdown !== null
           ? null
           : {
               names: process.names,
               isCommitSafe: true,
               isEnforced: process.isWaiting === (process.names !== ''),
-              hasWaiters: process.role === 'primary' && process.acknowledgedLsn < disk.last.lsn,
-              waitsForStandby: process.isWaiting && process.acknowledgedLsn < disk.last.lsn,
-              recordLsn: disk.last.lsn,
-              isReplayHeld: false,
-              senders: [...process.senders].map(([{ name }, { lsn }]) => ({
+              hasWaiters: process.commits.length > 0,
+              waitsForStandby: process.isWaiting && process.commits.length > 0,
+              recordLsn: process.pausedLsn ?? disk.last.lsn,
+              isReplayHeld: process.pausedLsn !== null,
+              senders: [...process.senders].map(([{ name }, { lsn, replayLsn, isStreaming }]) => ({
                 name,
-                isStreaming: true,
+                isStreaming,
                 isAwaited: process.names.split(/\W/).includes(name),
                 hasSlot: false,
                 flushLsn: lsn,
-                replayLsn: lsn,
+                replayLsn,
               })),
             },
     },
@@ -321,8 +246,7 @@ export function applyToModel(world: DatabaseWorld, site: DatabaseSite, action: K
     const last = recordAt(disk.last, action.from);
     world.ledger.rewind(site, last);
     [site.process, site.disk] = [null, { ...disk, last }];
-  } else if (action.kind === 'stop') stopCleanly(world, site);
-  else if (process !== null) applyToProcess(world, site, process, action);
+  } else if (process !== null) applyToProcess(world, site, process, action);
 }
 
 function applyToProcess(
@@ -333,6 +257,7 @@ function applyToProcess(
 ): void {
   if (action.kind === 'follow')
     [process.following, process.streamedMs] = [action.following, -Infinity];
+  if (action.kind === 'hurry-replay') process.pausedLsn = null;
   if (action.kind === 'checkpoint') process.checkpointTimeline = timelineAt(site.disk.last);
   if (action.kind === 'promote') {
     site.warnsOfLoss = action.loss !== undefined;
@@ -349,7 +274,8 @@ function applyToProcess(
           : []),
       ],
     };
-    [process.role, process.acknowledgedLsn] = ['primary', site.disk.last.lsn];
+    [process.role, process.pausedLsn] = ['primary', null];
+    process.senders.clear();
     // PostgreSQL runs `recovery_end_command` after it has begun the new timeline.
     if (suffers(world, site, 'promotionFails')) site.process = null;
   }

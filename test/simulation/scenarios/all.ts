@@ -3,6 +3,7 @@ import { assert } from '../../../core/base/assert.ts';
 import { backupScenarios } from './backups.ts';
 import { copyScenarios } from './copies.ts';
 import { locationScenarios } from './locations.ts';
+import { slowLinkScenarios } from './slow-links.ts';
 import { databaseScenarios } from './database.ts';
 import { drbdScenarios } from './drbd.ts';
 import { flipScenarios } from './flips.ts';
@@ -54,6 +55,7 @@ export const namedScenarios: readonly Scenario[] = [
   ...allScenarios,
   ...databaseScenarios,
   ...locationScenarios,
+  ...slowLinkScenarios,
   ...drbdScenarios,
   ...shortLeaseScenarios,
 ];

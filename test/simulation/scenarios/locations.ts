@@ -5,7 +5,7 @@ import { databasePlan, databaseSite, powerCut, trouble } from './database.ts';
 import { host } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 
-const nearbyPlan = (...items: readonly PlanItem[]): Plan => ({
+export const nearbyPlan = (...items: readonly PlanItem[]): Plan => ({
   ...databasePlan({
     hosts: located([...[...'ABCD'].map(databaseSite), host('E', 'arbitrator')]),
     items,
@@ -35,6 +35,18 @@ export const locationScenarios: readonly Scenario[] = [
     story:
       'The primary loses its power, and its neighbour reboots before the lease ends. A distant site must take over with its commits.',
     plan: nearbyPlan(...distantLag(12_000), powerCut('A', 14_000), powerCut('C', 26_000, 3000)),
+  },
+  {
+    name: 'neighbour-abstains-during-a-failover',
+    story:
+      'The primary and its neighbour lose their power. The neighbour boots without its journal just before the election, and its keeper hangs at first. A distant site must wait for its commits.',
+    plan: nearbyPlan(
+      ...distantLag(12_000),
+      powerCut('A', 14_000),
+      powerCut('C', 14_000, 10_000),
+      { atMs: 14_100, kind: 'forget', host: 'C', forMs: 5000 },
+      trouble('frozen disk', 'C', 14_100, 35_000),
+    ),
   },
   {
     name: 'only-the-neighbour-has-all-commits',

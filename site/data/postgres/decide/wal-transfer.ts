@@ -29,7 +29,7 @@ const APPENDED_KEPT_MS = 10_000;
 
 const STREAMED_BYTES_MIN = 256 << 10;
 const CONNECT_MS = 10_000;
-const FETCHING_NAME = 'geobooth_fetching';
+export const FETCHING_NAME = 'geobooth_fetching';
 
 export interface WalSource {
   readonly site: Site;

@@ -273,8 +273,9 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
   const finish = settings().model?.lower(to === 'started' ? 'demote' : 'stop');
   const spanMs = Math.floor(settings().stopMs / stepsOf(settings()));
   service.endsAtMs = time.nowMs() + spanMs;
-  time.after(spanMs, () => {
+  const end = (): void => {
     if (service.waiting !== waiting) return;
+    if (settings().model?.isLowering?.() === true) return void time.after(spanMs, end);
     service.waiting = null;
     service.isProbed = false;
     finish?.();
@@ -285,7 +286,8 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
     if (!needsTicket(scene, service.role)) become(scene, service, 'stopped', 'its stop is done');
     if (hasSucceeded) onLowered(service.ticket, isTooLate);
     for (const call of waiting) call(hasSucceeded);
-  });
+  };
+  time.after(spanMs, end);
 }
 
 function monitor({ settings }: AgentsScene, service: Service): number {

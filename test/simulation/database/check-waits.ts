@@ -1,0 +1,66 @@
+/** Checks that load and slow links alone never hold commits up for long, never cause a failover, and never leave the check OK meanwhile. */
+import type { Observation } from '../../../site/simulation/observation.ts';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
+import type { CheckScene } from '../checkers/checker.ts';
+import { isCheckOk } from './check-status.ts';
+import { loadFaults } from './faults.ts';
+import type { DatabaseSite, DatabaseWorld } from './server.ts';
+
+const WAIT_MS_MAX = 15_000;
+/** By then the ring has overcome any other fault. */
+const AFTERMATH_MS = 60_000;
+const ASK_EVERY_MS = 2000;
+
+const isLoad = (item: PlanItem): boolean => item.kind === 'data' && item.trouble in loadFaults;
+
+export function checkWaits(world: DatabaseWorld, scene: CheckScene) {
+  const { ring, ledger, sites } = world;
+  const { book } = ledger;
+  const others = new Set<PlanItem>();
+  let [calmFromMs, askedMs, hasMoved] = [0, 0, false];
+  let [first, stopped]: (DatabaseSite | null)[] = [null, null];
+  /** locations.md: a move to a distant site loses nothing, so it waits for what the link still has to carry. */
+  const isSendingToTarget = (): boolean =>
+    world.nearbyLagBytes !== undefined &&
+    scene.plan.items.some(
+      (item) =>
+        item.kind === 'move' &&
+        item.atMs < scene.nowMs() &&
+        sites.some(
+          ({ name, location, disk }) =>
+            name === item.to &&
+            location !== stopped?.location &&
+            disk.last.lsn < (stopped?.disk.last.lsn ?? 0),
+        ),
+    );
+  return {
+    observe: (seen: Observation): void => {
+      if (seen.kind === 'asked' && book.primary !== null && !('movedBy' in seen))
+        calmFromMs = scene.nowMs() + AFTERMATH_MS;
+      if (seen.kind !== 'fault' || isLoad(seen.item)) return;
+      others[seen.isOver ? 'delete' : 'add'](seen.item);
+      calmFromMs = scene.nowMs() + AFTERMATH_MS;
+    },
+    tick: (): void => {
+      const [nowMs, { primary }] = [scene.nowMs(), book];
+      const isDisturbed = others.size > 0 || nowMs < calmFromMs;
+      hasMoved ||=
+        isDisturbed || scene.plan.items.some(({ kind, atMs }) => kind === 'move' && atMs < nowMs);
+      first ??= primary;
+      if (primary === null || isDisturbed) return;
+      if (!hasMoved && primary !== first) scene.report(`the load has moved the primary`);
+      stopped = primary.process?.role === 'primary' && !primary.process.shutdown ? null : primary;
+      const sinceMs = Math.min(book.acknowledgedMs, primary.process?.commits[0]?.atMs ?? nowMs);
+      if (stopped !== null && isSendingToTarget()) askedMs = nowMs + WAIT_MS_MAX;
+      if (nowMs - sinceMs <= WAIT_MS_MAX || nowMs - askedMs < ASK_EVERY_MS) return;
+      askedMs = nowMs;
+      const text = `commits have waited for ${String(Math.round((nowMs - sinceMs) / 1000))} s`;
+      if (world.minCopies === 1) return scene.report(text);
+      ring.isSettling = true;
+      for (const host of ring.hosts.values())
+        void isCheckOk(ring, host).then((isOk) => {
+          if (isOk) scene.report(`${text}, but the check at ${host.name} is OK`);
+        });
+    },
+  };
+}
