@@ -14,6 +14,7 @@ import {
   type ComingMove,
 } from '../../ring/member/keeper-requests.ts';
 import type { TicketSlot, Member } from '../../ring/member/model.ts';
+import type { Peer } from '../../ring/member/peer.ts';
 import { accessEvent } from '../../base/access-event.ts';
 import { countRefusal } from '../../base/count-refusals.ts';
 import type { Client } from '../../ring/member/client.ts';
@@ -168,14 +169,21 @@ function keepReport(
 
 const LATE_MS = 500;
 
-/** With a short lease, a takeover begins before the request for the report of the lost site has timed out. */
-const isOverdue = (
+/**
+ * Any message shows that a daemon runs, whether or not it supports the lease. The holder of a short lease hears from every member within
+ * that time, and its takeover begins before the request for the report of the lost site has timed out.
+ */
+function isPresent(
   member: Member,
-  { config }: TicketSlot,
-  latest: LatestReport | undefined,
-): boolean =>
-  (latest?.agoMs ?? 0) >
-  Math.min(2 * heartbeatMs(member) + LATE_MS, config.shortLeaseMs ?? Infinity);
+  { config, state }: TicketSlot,
+  { peer, latest }: { readonly peer: Peer; readonly latest: LatestReport },
+  epochMs: number,
+): boolean {
+  const lastEpochMs = Math.max(peer.lastReceivedEpochMs, peer.lastAskedEpochMs);
+  const agoMs = Math.min(epochMs - lastEpochMs, latest.agoMs ?? Infinity);
+  const shortMs = state.lease === null ? undefined : config.shortLeaseMs;
+  return agoMs <= Math.min(2 * heartbeatMs(member) + LATE_MS, shortMs ?? Infinity);
+}
 
 /** A keeper that reports without a note cannot read its data. */
 function isNoteExpected(report: SiteTicketReport, resource: string | undefined): boolean {
@@ -208,16 +216,18 @@ function viewOf(
   const all = [...member.peers.values()];
   const copies = copiesDocument(member, slot, moment);
 
-  const sites = copies.sites.map(({ address, isAnswering }) => {
+  const sites = copies.sites.map(({ address }) => {
     const peer = all.find((one) => one.member.address.text === address);
     const latest = peer && peers.latest(peer, moment.epochMs);
     const report = ticketIn(latest?.problem === null ? latest.report : null, slot.config.name);
     const own = recentKeeperReport(slot, moment.now);
     const summary = latest === undefined ? own?.summary : report?.keeper;
+    const isThere = !peer || !latest || isPresent(member, slot, { peer, latest }, moment.epochMs);
     return {
       isRemoved: !config.members.some((one) => one.address.text === address),
       isTooOld: peer?.ignoresFloors === true,
-      isOverdue: copies.token !== null && !isAnswering && isOverdue(member, slot, latest),
+      isPresent: isThere,
+      isOverdue: copies.token !== null && !isThere,
       isNoteExpected: report !== undefined && isNoteExpected(report, own?.resource),
       hasNoServer: lacksResource(report, own),
       ...(summary?.note === undefined ? {} : { note: summary.note }),

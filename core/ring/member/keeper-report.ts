@@ -24,6 +24,14 @@ export const DatabaseFacts = Type.Object({
   version: Type.Optional(name),
   timeline: Type.Optional(count),
   replayLagBytes: Type.Optional(Type.Number({ description: 'received, but not replayed yet' })),
+  commitWait: Type.Optional(
+    Type.Object(
+      { ageMs: count, cause: Type.Optional(text) },
+      {
+        description: 'the age of the oldest commit that waits at a primary, and what it waits for',
+      },
+    ),
+  ),
   archiver: Type.Optional(
     Type.Object({ state: Type.Enum(['off', 'idle', 'working', 'failing']), waitingFiles: count }),
   ),
@@ -73,7 +81,7 @@ export const KeeperSummary = Type.Object({
   ),
   awaitsCatchUp: Type.Optional(
     Type.Boolean({
-      description: 'true: writes wait until other sites have caught up, and so would a move',
+      description: 'true: writes wait for other sites, and a move would not end that',
     }),
   ),
   preparation: Type.Optional(

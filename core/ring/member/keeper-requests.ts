@@ -46,6 +46,8 @@ export const KeeperView = Type.Object({
     Type.Object({
       isRemoved: Type.Boolean(),
       isTooOld: Type.Boolean(),
+      /** Messages of its daemon arrive here. Absent: the release of this daemon is older than 0.14.0. */
+      isPresent: Type.Optional(Type.Boolean()),
       /** Its note is no sign of life any more. */
       isOverdue: Type.Optional(Type.Boolean()),
       /** Its daemon answers, and knows of nothing that would keep its keeper from writing a note. */

@@ -16,6 +16,11 @@ export function databaseMetrics({ tickets }: Readiness): Metrics {
     database_info: all.map(({ labels, role, version = '' }) => [{ ...labels, role, version }, 1]),
     database_timeline: gauge(({ timeline }) => timeline),
     database_replay_lag_bytes: gauge(({ replayLagBytes }) => replayLagBytes),
+    database_commit_wait_seconds: all.flatMap(({ labels, commitWait }): Series[] =>
+      commitWait === undefined
+        ? []
+        : [[{ ...labels, cause: commitWait.cause ?? '' }, commitWait.ageMs / 1000]],
+    ),
     database_archive_failing: gauge(({ archiver }) => archiver && archiver.state === 'failing'),
     database_archive_waiting_files: gauge(({ archiver }) => archiver?.waitingFiles),
     database_restart_pending: gauge(

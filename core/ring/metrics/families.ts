@@ -63,6 +63,10 @@ export const families = {
     "Always 1; the labels name the role and the version of a site's database server.",
   ],
   database_timeline: ['gauge', 'Timeline of that server.'],
+  database_commit_wait_seconds: [
+    'gauge',
+    'The age of the oldest commit that waits at a primary. The label cause names the standby or disk that it waits for.',
+  ],
   database_replay_lag_bytes: ['gauge', 'WAL that a standby has received, but not replayed yet.'],
   database_archive_failing: ['gauge', 'Whether the last attempt to archive WAL has failed.'],
   database_archive_waiting_files: ['gauge', 'WAL files that wait for the archiver.'],

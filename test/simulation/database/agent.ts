@@ -2,6 +2,7 @@
 import type { KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
 import {
   newSupervisorMemory,
+  SILENT_MS,
   stepSupervisor,
   SUPERVISE_EVERY_MS,
 } from '../../../site/data/postgres/decide/supervision.ts';
@@ -25,7 +26,7 @@ const START_MS = 10_000;
 
 export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDaemon): SiteAgent {
   const { time } = world.ring;
-  let supervisor = newSupervisorMemory;
+  let [supervisor, actionMs] = [newSupervisorMemory, 0];
   let action: { readonly role: string; readonly end: (isDone: boolean) => void } | null = null;
   /** After a failed demote or stop, the real agent's monitor reports that the server has ended. */
   let isStopUnfinished = false;
@@ -55,6 +56,7 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
       time.nowMs(),
     );
     supervisor = step.memory;
+    if (Math.min(supervisor.silentMs, time.nowMs() - actionMs) >= SILENT_MS) action?.end(false);
     if (step.restart === null) return;
     world.ledger.trace(site, `the keeper is replaced: ${step.restart}`);
     renewKeeper();
@@ -72,6 +74,7 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
         world.ledger.trace(site, `agent: ${kind} ${isDone ? 'has succeeded' : 'has failed'}`);
         done(isDone);
       };
+      actionMs = time.nowMs();
       action = { role: kind === 'start' ? 'standby' : 'primary', end };
       if (kind === 'start') {
         beginStandby();
@@ -86,7 +89,7 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
     lower: (kind) => {
       world.ledger.trace(site, `agent: ${kind}`);
       const isClean = chance(world.random, 0.6) && !suffers(world, site, 'frozen');
-      if (isClean) stopCleanly(world, site, shutdownLimits(agent.keeper));
+      if (isClean) stopCleanly(world, site, shutdownLimits(world, agent.keeper));
       if (chance(world.random, 0.5)) takeSnapshot(agent);
       const closing = isClean ? site.process : null;
       agent.kill();

@@ -77,6 +77,21 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
     isGranted(site)
       ? !isInMaintenance(site) || (phase === 'primary' && site.process !== null)
       : mayTakeOver(site);
+  const mayConfirm = (site: DatabaseSite): boolean =>
+    isAble(site) && !suffers(world, site, 'broken') && site.linkLimits.length === 0;
+  /** postgresql-failures.md: with `min-copies`, commits wait for a standby however long that takes, and the primary stays. */
+  const hasEnoughCopies = (site: DatabaseSite): boolean => {
+    const holder = world.sites.find((one) => isGranted(one) && isAble(one)) ?? site;
+    const copies = world.sites.filter(
+      (one) =>
+        mayConfirm(one) &&
+        peersOf(holder).includes(one.name) &&
+        one.disk.system === site.disk.system &&
+        (one.process?.pausedLsn ?? null) === null &&
+        !isInMaintenance(one),
+    );
+    return world.minCopies === 1 || (copies.includes(holder) && copies.length >= world.minCopies);
+  };
   /** The site that the clients can expect to be served by, if no other one serves them. */
   const goodCopy = (): DatabaseSite | undefined =>
     operators.belief(ticket) !== 'held' || book.lostMs > book.acknowledgedMs
@@ -86,6 +101,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
             hasRecord(one.site.disk.last, book.acknowledged) &&
             !book.reverted.has(one.site) &&
             isAble(one.site) &&
+            hasEnoughCopies(one.site) &&
             mayServe(one),
         )?.site;
   /** A holder that is cut off, or whose daemon is gone, still commits until its lease ends. */
@@ -104,7 +120,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
         primary !== undefined &&
         site !== primary.site &&
         peersOf(primary.site).includes(site.name) &&
-        keeper?.last?.memory.followProblem?.kind !== 'ahead' &&
+        keeper?.last?.report.obstacles.some(({ code }) => code === 'data-ahead') !== true &&
         (!isFollowing(site, primary) || keeper?.last?.note.isStreaming !== true),
     );
   };

@@ -8,6 +8,7 @@ import type {
 } from '../../../site/data/postgres/decide/actions.ts';
 import type { KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
 import { newKeeperMemory } from '../../../site/data/postgres/decide/memory.ts';
+import { SPARE_REWIND_MS } from '../../../site/data/postgres/decide/preparation.ts';
 import { stepKeeper, type KeeperStep } from '../../../site/data/postgres/decide/step.ts';
 import { resourceOf } from '../../../site/simulation/engine/embedded/site-document.ts';
 import { skewed } from '../../../site/simulation/engine/streams.ts';
@@ -20,6 +21,7 @@ import { firstRecord, hasRecord, RECORD_BYTES, recordAt, timelineAt } from './re
 import {
   applyToModel,
   observeModel,
+  senderPid,
   suffers,
   walOf,
   type DatabaseSite,
@@ -115,19 +117,13 @@ export function startKeeper(
       holdFor: step.holdFor,
     });
     link.publish(step.report, { ...step.note, poolers: site.poolers });
-    if (keeper.isOutdated && wanted !== 'promote' && isIdle(step)) keeper.isAlive = false;
+    if (keeper.isOutdated && wanted !== 'promote' && step.isIdle) keeper.isAlive = false;
     onStep();
     sleep(Math.max(step.pauseMs, PAUSE_MS_MIN));
   };
   time.after(skewed(random, 50, 500), () => link.refresh(() => sleep(0)));
   return keeper;
 }
-
-const isIdle = ({ role, memory }: KeeperStep): boolean =>
-  role !== null &&
-  memory.order === null &&
-  memory.promotion === null &&
-  !Object.values(memory.running).some(Boolean);
 
 const isRoutine = (action: KeeperAction): boolean =>
   action.kind === 'ask-primary' ||
@@ -157,7 +153,7 @@ function perform(
   const { process } = site;
   const finish = (): void => {
     if (!isWorking(keeper)) return;
-    if (action.kind === 'stop') stopCleanly(world, site, shutdownLimits(keeper));
+    if (action.kind === 'stop') stopCleanly(world, site, () => SPARE_REWIND_MS);
     if (site.process === process && isHeldUp(world, site, action))
       return void world.ring.time.after(500, finish);
     if (action.kind === 'copy')
@@ -175,7 +171,13 @@ function perform(
   world.ring.time.after(skewed(world.random, 5, 800), finish);
 }
 
-export const shutdownLimits = (_keeper: SimulatedKeeper | null) => (): number => Infinity;
+/** As `agent/actions.ts` passes them to `server/shut-down.ts`. */
+export function shutdownLimits(world: DatabaseWorld, keeper: SimulatedKeeper | null) {
+  const unknown = { limitMs: world.nearbyLagBytes === undefined ? SPARE_REWIND_MS : null };
+  const { pids, limitMs } = { pids: undefined, ...(keeper?.last?.awaitedSenders ?? unknown) };
+  return (name: string): number =>
+    pids?.includes(senderPid(name)) === false ? 0 : (limitMs ?? Infinity);
+}
 
 function isHeldUp(world: DatabaseWorld, site: DatabaseSite, { kind }: KeeperAction): boolean {
   if (suffers(world, site, 'frozen')) return true;
@@ -235,6 +237,7 @@ function transferWal(
     return { failure: 'it does not continue the WAL here' };
   if (!hasRecord(chunk.record, last)) world.ledger.confuse(site);
   site.disk = { ...site.disk, last: chunk.record };
+  world.ledger.noteChunk();
   world.ledger.transfer(chunk.from, site);
   return {};
 }

@@ -214,6 +214,7 @@ export function commitLedger(
       if (discards(book.acknowledged) || discards(book.orphan))
         scene.report(`the new copy at ${site.name} discards an acknowledged commit`);
     },
+    noteChunk: (): void => scene.measure('chunks of WAL in notes', 1),
     noteEarlyFollower: (): void => scene.measure('standbys that follow before the promotion', 1),
     confuse: (site: DatabaseSite): void =>
       scene.report(`${site.name} and its primary have different WAL on the same timeline`),

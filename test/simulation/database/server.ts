@@ -193,11 +193,12 @@ export function observeModel(
               names: process.names,
               isCommitSafe: true,
               isEnforced: process.isWaiting === (process.names !== ''),
-              hasWaiters: process.commits.length > 0,
-              waitsForStandby: process.isWaiting && process.commits.length > 0,
+              waitsForDisk: false,
+              waitingTransaction: process.isWaiting ? (process.commits[0]?.lsn ?? null) : null,
               recordLsn: process.pausedLsn ?? disk.last.lsn,
               isReplayHeld: process.pausedLsn !== null,
               senders: [...process.senders].map(([{ name }, { lsn, replayLsn, isStreaming }]) => ({
+                pid: senderPid(name),
                 name,
                 isStreaming,
                 isAwaited: process.names.split(/\W/).includes(name),
@@ -209,6 +210,8 @@ export function observeModel(
     },
   };
 }
+
+export const senderPid = (name: string): number => Number.parseInt(name.slice(9, 17), 16);
 
 export const quietInspection: Inspection = {
   version: '18.0',

@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { OCF } from '../../../../core/cluster/transition/operation.ts';
-import { SUPERVISE_EVERY_MS } from '../decide/supervision.ts';
+import { SILENT_MS, SUPERVISE_EVERY_MS } from '../decide/supervision.ts';
 import {
   hasFile,
   isKilled,
@@ -20,6 +20,7 @@ import { PostgresFailure } from '../server/failure.ts';
 import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
 import { killAll } from '../../../io/kill/kill-all.ts';
 import { isAsynchronous } from '../decide/nearby.ts';
+import { SPARE_REWIND_MS } from '../decide/preparation.ts';
 import { STUCK_MS } from '../decide/progress.ts';
 import { shutDown } from '../server/shut-down.ts';
 import {
@@ -32,7 +33,7 @@ import {
   wakeKeeper,
   type KeeperState,
 } from './keeper-process.ts';
-import { endPause, pauseKeeper } from './demotion.ts';
+import { endPause, pauseKeeper, readAwaitedSenders } from './demotion.ts';
 import { lostProcesses } from './lost-server.ts';
 import {
   HINTS,
@@ -56,8 +57,7 @@ const START_MS = 10_000;
 const RESERVE_MS = 1500;
 const SCORE_MS = 5000;
 const CHECK_MS = 10;
-/** The keeper bounds its own work by progress. An action fails if the keeper itself makes none for this long, or ends this often. */
-const SILENT_MS = 50_000;
+/** An action fails if the keeper ends this often. */
 const KEEPERS_MAX = 3;
 
 const patience = (limitMs: number): number => Math.max(limitMs / 2, limitMs - RESERVE_MS);
@@ -158,12 +158,16 @@ async function endServer(
   const state = readKeeperState(resource);
   // A keeper without a recent state most likely waits for the same disk.
   const isStalled = state?.condition === 'stalled' || state?.isOverdue === true;
+  const senders = readAwaitedSenders(resource) ?? {
+    limitMs: resource.maxLagBytes === null ? SPARE_REWIND_MS : null,
+  };
   if (!isKeeperPaused) await endKeeper(resource);
   const lost = lostProcesses(resource);
   killAll(() => [...lost, ...lostProcesses(resource)]);
   // An asynchronous standby gets the last commits only from a clean shutdown, which is therefore worth the whole wait.
   const stuckMs = isAsynchronous(resource) ? Infinity : STUCK_MS;
-  if (resource.isPresent) await shutDown(resource, isStalled ? 0 : patience(limitMs), stuckMs);
+  if (resource.isPresent)
+    await shutDown(resource, isStalled ? 0 : patience(limitMs), { stuckMs, ...senders });
 }
 
 /** Returns as soon as the primary has ended, because another site waits for that. The keeper starts the standby. */

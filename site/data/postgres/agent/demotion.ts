@@ -2,6 +2,7 @@
  * Lets the keeper outlive the demotion of a move, because commits at the other site wait until it has started the standby. The
  * action asks the keeper to pause, and kills a keeper that does not agree at once. Either way, nothing can restart the primary.
  */
+import type { AwaitedSenders } from '../decide/preparation.ts';
 import { processFile, waitFor } from '../server/server.ts';
 import { readKeeperState, wakeKeeper } from './keeper-process.ts';
 import { readRuntimeFile, writeRuntimeFile, type Place } from './resource.ts';
@@ -27,6 +28,16 @@ export const confirmPause = (place: Place, { pid }: Demotion): void =>
   writeRuntimeFile(place, 'demotion', `${String(pid)} paused`);
 
 export const endPause = (place: Place): void => writeRuntimeFile(place, 'demotion', null);
+
+export const writeAwaitedSenders = (place: Place, senders: AwaitedSenders | null): void =>
+  writeRuntimeFile(place, 'senders', senders && [senders.limitMs ?? '', ...senders.pids].join());
+
+export function readAwaitedSenders(place: Place): AwaitedSenders | null {
+  const [limit, ...pids] = readRuntimeFile(place, 'senders')?.split(',') ?? [];
+  return limit === undefined
+    ? null
+    : { limitMs: limit === '' ? null : Number(limit), pids: pids.map(Number) };
+}
 
 /** True: the keeper does nothing until `endPause`, or until this process has ended. */
 export async function pauseKeeper(place: Place): Promise<boolean> {

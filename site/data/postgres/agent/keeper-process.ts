@@ -141,7 +141,7 @@ export async function endKeeper(place: Place): Promise<void> {
     return left.length === 0;
   };
   await waitFor(areGone, END_MS, 1);
-  for (const note of ['supervisor', 'heartbeat', 'keeper', 'state'] as const)
+  for (const note of ['supervisor', 'heartbeat', 'keeper', 'state', 'senders'] as const)
     writeRuntimeFile(place, note, null);
 }
 

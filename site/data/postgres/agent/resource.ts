@@ -113,6 +113,7 @@ type Note =
   | 'state'
   | 'score'
   | 'conf'
+  | 'senders'
   | 'demotion';
 
 export const runtimeFile = ({ runtime, id }: Place, note: Note): string =>

@@ -75,6 +75,7 @@ export type KeeperAction =
       readonly slot: string | null;
     }
   | { kind: 'checkpoint'; readonly purpose: string; readonly switchesWal?: true }
+  | { readonly kind: 'note-unsynced'; readonly lsn: number }
   | { readonly kind: 'hurry-replay' }
   | { readonly kind: 'create-slot' | 'drop-slot'; readonly name: string }
   /** Ends the connection of any client. */
@@ -128,6 +129,7 @@ export const actionTable = {
   'append-wal': ['main', 'store the WAL of another site', 2000],
   'ask-primary': ['primary', 'reach the primary', 250],
   checkpoint: ['checkpoint', 'write a checkpoint', 2000],
+  'note-unsynced': ['sql', 'record that its replication is asynchronous', 5000],
   'hurry-replay': ['sql', 'let the replay continue', 1000],
   'create-slot': ['sql', 'create a replication slot', 5000],
   'drop-slot': ['sql', 'drop a replication slot', 5000],

@@ -1,23 +1,29 @@
 /** Before a promotion, a site that may lack commits asks the current sites for their WAL. This decides how long it waits, and what their answers prove. */
 import { sizeText } from '../../../../core/base/byte-size.ts';
+import { spanText } from '../../../../core/base/span.ts';
+import type { Wal } from '../documents/notes.ts';
 import { meetsFloor } from './data-floor.ts';
 import type { Data } from './facts.ts';
 import { isAsynchronous } from './nearby.ts';
-import type { Site } from './ring-record.ts';
-import { lastedMs, type KeeperRound } from './round.ts';
+import type { RingRecord, Site } from './ring-record.ts';
+import type { CandidateRound, KeeperRound } from './round.ts';
 import { includes, isLater, latestTimeline, lsnText } from './wal.ts';
 
 /**
- * A site whose keeper is expected to answer is waited for without a limit. Any other site that is alive may still get a keeper, and a
- * silent one gets time for one more packet. After the loss of a location, its sites have already let their turn in the election pass.
+ * A keeper that is expected to answer gets time for a boot or a replacement. One that needs longer has a disk that hangs. Any other site
+ * that is present may still get a keeper, and a silent one gets time to react to the news of the election.
  */
-const ANSWER_MS = { alive: 10_000, silent: 1000, lostLocation: 200 } as const;
+const ANSWER_MS = { expected: 60_000, present: 10_000, silent: 300 } as const;
 
 export const mustAskOthers = ({ memory, setup }: KeeperRound): boolean =>
   memory.isUnproven || setup.maxLagBytes !== null;
 
-const hasAnswered = ({ memory }: KeeperRound, { note }: Site): boolean =>
-  note?.answers !== undefined && note.answers === memory.promotion?.question;
+const hasAnswered = ({ state }: KeeperRound, { note }: Site): boolean =>
+  state.role === 'candidate' && note?.answers === state.promotion.question;
+
+/** A waiver accepts the loss of what the floor demands. If the data meets the floor, the operator has accepted no loss that a fetch can avoid. */
+export const acceptsLoss = ({ isWaived, isProvisional, floor }: RingRecord, wal: Wal): boolean =>
+  isWaived && (isProvisional || !meetsFloor(wal, floor));
 
 /**
  * With `nearby`: the sites that may have commits that this one lacks. Each commit is at two current sites (`nearby.ts`), so a single
@@ -27,10 +33,10 @@ export function sitesInDoubt(
   round: KeeperRound,
   isTrusted: (site: Site) => boolean = () => true,
 ): readonly Site[] {
-  const { ring, data, setup, memory } = round;
-  if (setup.isNearby !== true || ring === null || ring.isWaived || 'fault' in data) return [];
-  if (memory.promotion === null) return [];
-  const lastTimeline = Math.max(memory.promotion.generation, latestTimeline(data.wal).timeline);
+  const { ring, data, setup, state } = round;
+  if (setup.isNearby !== true || ring === null || 'fault' in data) return [];
+  if (state.role !== 'candidate' || acceptsLoss(ring, data.wal)) return [];
+  const lastTimeline = Math.max(state.promotion.generation, latestTimeline(data.wal).timeline);
   const hasNoMore = ({ note }: Site): boolean =>
     note?.wal !== undefined &&
     meetsFloor(note.wal, ring.floor) &&
@@ -48,33 +54,36 @@ export function sitesInDoubt(
 export const mayLackCommits = (round: KeeperRound): boolean =>
   sitesInDoubt(round, ({ note }) => note?.isUnproven !== true).length > 0;
 
-export function unansweredSites(round: KeeperRound): readonly Site[] {
-  const { ring, memory, setup, nowMs } = round;
-  const { promotion, isUnproven } = memory;
-  if (ring === null || promotion === null) return [];
-  const needsAll = isUnproven || mayLackCommits(round);
-  const limitMs = ({ isAlive, isNoteExpected }: Site): number =>
-    isAlive && isNoteExpected && needsAll && ring.floor !== null
-      ? Infinity
-      : ANSWER_MS[isAlive ? 'alive' : isUnproven ? 'silent' : 'lostLocation'];
-  return ring.others.filter(
-    (site) =>
-      (needsAll || (isAsynchronous(setup) && site.isAlive)) &&
-      !site.isBehind &&
-      !site.isTooOld &&
-      !hasAnswered(round, site) &&
-      nowMs - promotion.sinceMs < limitMs(site),
-  );
+/** The sites for which the promotion waits, and how long it still does. */
+export function unansweredSites(round: KeeperRound): readonly (Site & { leftMs: number })[] {
+  const { ring, memory, state, setup, nowMs } = round;
+  if (ring === null || state.role !== 'candidate') return [];
+  const needsAll = memory.isUnproven || mayLackCommits(round);
+  const limitMs = ({ isPresent, isNoteExpected }: Site): number => {
+    const isExpected = isNoteExpected && needsAll && ring.floor !== null;
+    return ANSWER_MS[isPresent ? (isExpected ? 'expected' : 'present') : 'silent'];
+  };
+  return ring.others
+    .filter(
+      (site) =>
+        (needsAll || (isAsynchronous(setup) && site.isPresent)) &&
+        !site.isBehind &&
+        !site.isTooOld &&
+        !hasAnswered(round, site),
+    )
+    .map((site) => ({ ...site, leftMs: state.promotion.sinceMs + limitMs(site) - nowMs }))
+    .filter(({ leftMs }) => leftMs > 0);
 }
 
-export function isWaitingForAnswers(round: KeeperRound): boolean {
-  const addresses = unansweredSites(round).map(({ address }) => address);
-  if (addresses.length === 0) return false;
-  if (lastedMs(round, 'unanswered') < ANSWER_MS.alive) return true;
+export function isWaitingForAnswers(round: CandidateRound): boolean {
+  const sites = unansweredSites(round);
+  if (sites.length === 0) return false;
+  if (round.nowMs - round.state.promotion.sinceMs < ANSWER_MS.present) return true;
   round.isEager = false;
+  const left = spanText(Math.max(...sites.map(({ leftMs }) => leftMs)));
   round.obstacles.push({
     code: 'database-stalled',
-    message: `the promotion waits for the keeper at ${addresses.join(', ')}, which may have later commits; see its log, or to continue without it, run at the holder: geo postgres primary ${round.setup.ticket} --restored`,
+    message: `the promotion waits at most another ${left} for the keeper at ${sites.map(({ address }) => address).join(', ')}, which may have later commits; see its log, or to continue without it now, run at the holder: geo postgres primary ${round.setup.ticket} --restored`,
   });
   return true;
 }

@@ -6,27 +6,33 @@ import type { DataFloor } from './data-floor.ts';
 import type { Data } from './facts.ts';
 import { type Upstream } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
-import { begin, lastedMs, type KeeperRound } from './round.ts';
+import {
+  begin,
+  lastedMs,
+  type FollowerRound,
+  type KeeperRound,
+  type PrimaryRound,
+} from './round.ts';
 import { latestTimeline, lsnText } from './wal.ts';
 
 /** The archiver tries three times in a row. */
 const FAILING_MS = 5000;
 
 export function watchArchive(
-  round: KeeperRound,
+  round: PrimaryRound,
   { floor, others }: RingRecord,
   { wal }: Data,
 ): void {
-  const { memory, inspection, warnings } = round;
+  const { state, inspection, warnings } = round;
   const archive = inspection?.archive ?? null;
   const from = floor?.archivedLsn ?? 0;
   if (archive === null) return warnOfStoppedArchive(round, from);
-  const until = (memory.gapUntil ??= from > 0 && from < archive.oldestLsn ? archive.oldestLsn : 0);
+  const until = (state.gapUntil ??= from > 0 && from < archive.oldestLsn ? archive.oldestLsn : 0);
   const isFilled = others.some(
     ({ note }) =>
       note?.archived !== undefined && note.archived.from <= from && note.archived.until >= until,
   );
-  if (isFilled || archive.backupLsn >= until) memory.gapUntil = 0;
+  if (isFilled || archive.backupLsn >= until) state.gapUntil = 0;
   else
     warnings.push({
       code: 'archive-gap',
@@ -56,9 +62,9 @@ const mayOthersArchive = ({ ring }: KeeperRound): boolean =>
       note?.configuration === undefined || 'archive_mode' in note.configuration.settings,
   ) === true;
 
-function warnOfStoppedArchive(round: KeeperRound, from: number): void {
+function warnOfStoppedArchive(round: PrimaryRound, from: number): void {
   if (round.inspection === null) return;
-  round.memory.gapUntil = null;
+  round.state.gapUntil = null;
   if (from > 0 && mayOthersArchive(round))
     round.warnings.push({
       code: 'archive-gap',
@@ -66,12 +72,12 @@ function warnOfStoppedArchive(round: KeeperRound, from: number): void {
     });
 }
 
-export function archivedLsnOf(round: KeeperRound, { archivedLsn }: DataFloor): number {
-  const { inspection, memory } = round;
+export function archivedLsnOf(round: PrimaryRound, { archivedLsn }: DataFloor): number {
+  const { inspection, state } = round;
   if (inspection === null) return archivedLsn;
   const { archive } = inspection;
   if (archive === null) return mayOthersArchive(round) ? archivedLsn : 0;
-  return memory.gapUntil === 0 && archive.keptFiles === 0 ? archive.nextLsn : archivedLsn;
+  return state.gapUntil === 0 && archive.keptFiles === 0 ? archive.nextLsn : archivedLsn;
 }
 
 export function archiveKeptFiles(round: KeeperRound): void {
@@ -80,7 +86,7 @@ export function archiveKeptFiles(round: KeeperRound): void {
 
 /** At a standby, before a rewind or a restartpoint removes the WAL of a gap. `commonEnd`: up to where that is the primary's WAL too. */
 export function hasKeptUnarchivedWal(
-  round: KeeperRound,
+  round: FollowerRound,
   { floor }: RingRecord,
   { wal, oldestLsn }: Upstream,
   commonEnd: number,
@@ -93,7 +99,7 @@ export function hasKeptUnarchivedWal(
   if (
     range.from === 0 ||
     range.from >= range.until ||
-    round.memory.unarchivedWal?.from === range.from
+    round.state.unarchivedWal?.from === range.from
   )
     return true;
   begin(round, { kind: 'keep-unarchived', range });

@@ -7,7 +7,7 @@ export interface DataFloor extends Position {
   readonly system: string;
   /** The archive has all earlier WAL. */
   readonly archivedLsn: number;
-  /** Where a primary last continued its timeline after a clean stop. A snapshot of that stop must not do it again. */
+  /** Where a primary last continued its own WAL. After a clean stop it keeps its timeline, which a snapshot of that stop must not do again. */
   readonly resumedLsn: number;
   /** Where the WAL of a primary begins that has continued after a crash, until all sites follow it. A standby with more of it proves a loss. */
   readonly doubtedLsn: number;

@@ -9,9 +9,18 @@ import type {
 } from '../../../../core/ring/member/keeper-report.ts';
 import type { ArchiveFacts } from './facts.ts';
 import { mustAskOthers } from './answers.ts';
+import { commitWaitOf } from './commit-wait.ts';
+import { waitsFor } from './outage.ts';
 import { isAboutToStop } from './orders.ts';
-import { catchUpBytes, replicasOf } from './replication.ts';
-import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
+import { replicasOf } from './replication.ts';
+import {
+  isCandidate,
+  isFollower,
+  isPrimary,
+  NEAR_BYTES,
+  replayLagOf,
+  type KeeperRound,
+} from './round.ts';
 import { failoverSlotsOf, slotsIn } from './slots.ts';
 import { transferIn } from './wal-transfer.ts';
 import { hasFullVolume } from './volumes.ts';
@@ -24,7 +33,7 @@ const FILES_KEPT_MS = 20_000;
 
 export function noteOf(round: KeeperRound): KeeperNote {
   const { setup, server, memory, inspection, ring } = round;
-  const { promotion, unarchivedWal } = memory;
+  const unarchivedWal = isFollower(round) ? round.state.unarchivedWal : null;
   const { configuration = null, pendingRestart = [], archive } = inspection ?? {};
   const checkpointFor = memory.checkpoints.find((one) => one === ring?.move?.id);
   return {
@@ -36,7 +45,7 @@ export function noteOf(round: KeeperRound): KeeperNote {
     ...recordsIn(round),
     hasFullVolume: hasFullVolume(round),
     ...transferIn(round),
-    ...(promotion !== null && mustAskOthers(round) ? { question: promotion.question } : {}),
+    ...(isCandidate(round) && mustAskOthers(round) && { question: round.state.promotion.question }),
     failoverSlots: failoverSlotsOf(round),
     ...slotsIn(round),
     hasStoppedCleanly: memory.hasStoppedCleanly,
@@ -58,7 +67,10 @@ function replicationIn(
   return {
     ...(round.setup.isNearby === true && { isNearby: true, isUnproven: memory.isUnproven }),
     isStreaming: server?.isStreaming === true,
-    isLeaving: 'fault' in data || memory.followProblem !== null || isAboutToStop(round),
+    isLeaving:
+      'fault' in data ||
+      (isFollower(round) && round.state.followProblem !== null) ||
+      isAboutToStop(round),
     awaits: (ring?.others ?? [])
       .filter(({ slot }) => server?.session?.names.includes(slot) === true)
       .map(({ address }) => address),
@@ -116,6 +128,7 @@ function serverFactsOf(round: KeeperRound): DatabaseFacts {
     role: server?.role ?? 'stopped',
     ...('wal' in data ? { timeline: latestTimeline(data.wal).timeline } : {}),
     ...(replayLagBytes === null ? {} : { replayLagBytes }),
+    ...commitWaitIn(round),
   } as const;
   if (inspection === null || inspection.version === null) return known;
   const { version, archive, slots, pendingRestart } = inspection;
@@ -128,6 +141,12 @@ function serverFactsOf(round: KeeperRound): DatabaseFacts {
       .map(({ name, kind, isActive, keptBytes }) => ({ name, kind, isActive, keptBytes })),
     pendingRestart: pendingRestart.slice(0, 100),
   };
+}
+
+function commitWaitIn(round: KeeperRound): Pick<DatabaseFacts, 'commitWait'> {
+  if (!isPrimary(round) || !round.server?.session) return {};
+  const ageMs = Math.round(commitWaitOf(round).ageMs);
+  return { commitWait: { ageMs, ...(ageMs > 0 && { cause: waitsFor(round).slice(0, 1000) }) } };
 }
 
 function archiverOf(
@@ -143,22 +162,23 @@ function archiverOf(
 
 /** How long a promotion would replay. Only a replay that has a backlog and is not held up shows its speed. */
 export function takeoverMsOf(round: KeeperRound): number {
-  const { memory, server, nowMs } = round;
+  const { state, server, nowMs } = round;
+  if (state.role === 'primary') return 0;
   const lagBytes = replayLagOf(round) ?? 0;
-  const { lsn, atMs, bytesPerMs } = memory.replay;
+  const { lsn, atMs, bytesPerMs } = state.replay;
   const reached =
     lagBytes > NEAR_BYTES && server?.session?.isReplayHeld === false ? server.session.recordLsn : 0;
   const measured =
     lsn > 0 && reached > lsn && nowMs > atMs ? (reached - lsn) / (nowMs - atMs) : bytesPerMs;
-  memory.replay = { lsn: reached, atMs: nowMs, bytesPerMs: (3 * bytesPerMs + measured) / 4 };
-  return Math.round(lagBytes / memory.replay.bytesPerMs);
+  state.replay = { lsn: reached, atMs: nowMs, bytesPerMs: (3 * bytesPerMs + measured) / 4 };
+  return Math.round(lagBytes / state.replay.bytesPerMs);
 }
 
 export function knownReplicas(round: KeeperRound): KeeperReport['replicas'] {
   const { ring, server, data, memory, obstacles } = round;
   if (ring === null) return [];
-  if (server?.role === 'primary')
-    return 'wal' in data && server.session !== null ? replicasOf(round, ring, data) : [];
+  if (isPrimary(round))
+    return 'wal' in data && server?.session ? replicasOf(round, ring, data) : [];
   const state = obstacles.some(({ code }) => code === 'copy-unusable')
     ? 'unusable'
     : memory.running.main?.kind === 'rewind'
@@ -169,11 +189,10 @@ export function knownReplicas(round: KeeperRound): KeeperReport['replicas'] {
 
 export function lagAndLossOf(
   round: KeeperRound,
-): Pick<KeeperSummary, 'maxLagBytes' | 'lossEpochMs' | 'awaitsCatchUp'> {
+): Pick<KeeperSummary, 'maxLagBytes' | 'lossEpochMs'> {
   const { setup, data } = round;
   return {
     ...(setup.maxLagBytes === null ? {} : { maxLagBytes: setup.maxLagBytes }),
     ...('wal' in data && data.loss && { lossEpochMs: data.loss.epochMs }),
-    ...(catchUpBytes(round) > 0 && { awaitsCatchUp: true }),
   };
 }

@@ -9,12 +9,13 @@ import type { KeeperNote } from '../documents/notes.ts';
 import type { Data } from './facts.ts';
 import { standbyName } from './names.ts';
 import type { RingRecord } from './ring-record.ts';
-import { begin, replayLagOf, type KeeperRound } from './round.ts';
+import { begin, isCandidate, replayLagOf, type KeeperRound } from './round.ts';
 import { includes, latestTimeline } from './wal.ts';
 
 /** For the note of the target. */
 export function offerIn(round: KeeperRound): Pick<KeeperNote, 'nextTimeline'> {
-  const { timeline, isReserved } = round.memory.promotion ?? {};
+  if (!isCandidate(round)) return {};
+  const { timeline, isReserved } = round.state.promotion;
   return isReserved === true && timeline !== undefined && isWaitingTarget(round)
     ? { nextTimeline: timeline }
     : {};

@@ -37,6 +37,8 @@ export interface KeeperFacts {
   readonly copiedPercent?: number | null;
   /** null: there has been none since the server started or changed its role. */
   readonly inspection: Inspection | null;
+  /** Why the last inspection has failed. */
+  readonly inspectionFailure?: string | null;
   /** Absent: there is no data directory. */
   readonly host?: HostFacts | undefined;
 }
@@ -79,6 +81,8 @@ export interface Data {
   readonly ownTimeline: number;
   /** The last timelines that this site has begun with every acknowledged commit. */
   readonly losslessTimelines?: readonly number[];
+  /** As the primary, it may have acknowledged commits before this position without waiting for any standby. */
+  readonly unsyncedLsn?: number;
   /** A recent promotion here has gone ahead without sites that may have had later commits. */
   readonly loss?: { readonly epochMs: number; readonly message: string } | undefined;
   /** It was shut down cleanly as a primary, and has not been a standby since. */
@@ -120,9 +124,10 @@ export interface SessionFacts {
   readonly isCommitSafe: boolean;
   /** Backends wait for standbys only after the checkpointer has read the setting. It has no reload pending. */
   readonly isEnforced: boolean;
-  /** A session waits for a standby, or for the disk of the WAL. */
-  readonly hasWaiters: boolean;
-  readonly waitsForStandby?: boolean;
+  /** A session waits for the disk of the WAL. */
+  readonly waitsForDisk: boolean;
+  /** The oldest transaction whose commit waits for a standby; null: none does. */
+  readonly waitingTransaction: number | null;
   /** The end of the last record that was begun, or that a standby has replayed. */
   readonly recordLsn: number;
   /** The replay is paused, or waits for a query. */
@@ -131,6 +136,7 @@ export interface SessionFacts {
 }
 
 export interface WalSender {
+  readonly pid: number;
   readonly name: string;
   /** It has another role than that of geobooth. The server counts it as the standby nevertheless. */
   readonly isForeign?: boolean;

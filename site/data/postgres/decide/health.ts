@@ -1,80 +1,20 @@
-/** Decides whether the primary could commit now, whether a standby is ready, and whether a restart could help. */
+/** Decides whether a standby is ready and whether a restart could help, and finds what the operator should know. */
 import { differingSettings, haveSameRules } from '../documents/notes.ts';
-import { sizeText } from '../../../../core/base/byte-size.ts';
 import { namesIn } from '../../../../core/ring/report/named-state.ts';
 import { actionTable } from './actions.ts';
-import type { Data, RunningServer, SessionFacts } from './facts.ts';
+import type { Data, RunningServer } from './facts.ts';
 import { findRepair, newCopyCommand } from './repair.ts';
 import { isAsynchronous } from './nearby.ts';
-import { awaitedSites, catchUpBytes } from './replication.ts';
-import { commonLsn } from './primary.ts';
-import { lastedMs, type KeeperRound } from './round.ts';
+import { STALLED_MS } from './outage.ts';
+import { lastedMs, type FollowerRound, type KeeperRound } from './round.ts';
 import { isResting } from './standby.ts';
-import { findVolumeFaultsOfStandby, outageOfVolumes } from './volumes.ts';
+import { findVolumeFaultsOfStandby } from './volumes.ts';
+import { stillMs } from './wal-history.ts';
 
-/** A saturated server is slow, but confirms something within this time. */
-const STALLED_MS = 10_000;
 /** A server that ignores connections for this long on a working disk is restarted. */
 const HUNG_MS = 30_000;
 /** Most failures of actions end with the next attempt. */
 const PERSISTENT_MS = 5000;
-
-/** Why the primary could not commit; null: it could. It needs no write to the database to find that out. */
-export function outageOfPrimary(
-  round: KeeperRound,
-  server: RunningServer,
-  data: Data,
-): string | null {
-  const { memory, diskSilentMs } = round;
-  if (!server.isOpen) return 'it is recovering or shutting down';
-  const fault = outageOfVolumes(round) ?? outageOfCatchUp(round);
-  if (fault !== null) return fault;
-  const confirmed = confirmedLsnOf(round, server, data);
-  const hasAdvanced = confirmed !== memory.confirmedLsn;
-  memory.confirmedLsn = confirmed;
-  const cause =
-    diskSilentMs > 0 && server.session?.hasWaiters !== true
-      ? 'its disk takes no writes'
-      : causeOfWait(round, server);
-  if (server.login?.kind === 'silent' && server.login.forMs >= STALLED_MS && !hasAdvanced)
-    return 'the server does not answer';
-  // With a setting that names nobody, the standbys advance although no commit succeeds.
-  const isBlocked =
-    cause !== null &&
-    (!hasAdvanced || isStandbyMissing(server.session) || isReleasePending(server.session));
-  return isBlocked && lastedMs(round, 'blocked') >= STALLED_MS ? cause : null;
-}
-
-function outageOfCatchUp(round: KeeperRound): string | null {
-  const bytes = catchUpBytes(round);
-  return bytes > 0 && lastedMs(round, 'catching-up') >= STALLED_MS
-    ? `commits wait until the standbys have received another ${sizeText(bytes)} of WAL, which a move would not speed up`
-    : null;
-}
-
-const confirmedLsnOf = (round: KeeperRound, { session }: RunningServer, data: Data): number =>
-  round.ring === null || session === null
-    ? data.wal.end
-    : commonLsn(round, awaitedSites(round, round.ring), data);
-
-const isStandbyMissing = (session: SessionFacts | null): boolean =>
-  session?.names
-    .match(/geobooth_\w+/g)
-    ?.some((name) => !session.senders.some((one) => one.name === name && one.isStreaming)) === true;
-
-/** Commits keep waiting until the checkpointer has read the empty setting, and new ones make the WAL grow meanwhile. */
-export const isReleasePending = (session: SessionFacts | null): boolean =>
-  session?.names === '' && session.waitsForStandby === true;
-
-function causeOfWait(
-  { diskSilentMs }: KeeperRound,
-  { session, login }: RunningServer,
-): string | null {
-  if (session === null) return login?.kind === 'refused' ? null : 'the server does not answer';
-  if (isStandbyMissing(session)) return 'commits wait for a standby that is not connected';
-  if (!session.hasWaiters) return null;
-  return diskSilentMs > 0 ? 'its disk takes no writes' : 'commits wait for a disk or a standby';
-}
 
 /** Why the cluster has to restart the resource; null: that would not help. */
 export function failureOfServer(round: KeeperRound, isPromoting: boolean): string | null {
@@ -89,17 +29,11 @@ export function failureOfServer(round: KeeperRound, isPromoting: boolean): strin
   return isHung(round, server) ? 'the server does not answer' : null;
 }
 
-function isHung(round: KeeperRound, { login }: RunningServer): boolean {
-  const { memory, data, diskSilentMs } = round;
-  const before = memory.lastLsn;
-  memory.lastLsn = 'wal' in data ? data.wal.end : 0;
-  return (
-    login?.kind === 'silent' &&
-    diskSilentMs === 0 &&
-    memory.lastLsn === before &&
-    lastedMs(round, 'closed') >= HUNG_MS
-  );
-}
+const isHung = (round: KeeperRound, { login }: RunningServer): boolean =>
+  login?.kind === 'silent' &&
+  round.diskSilentMs === 0 &&
+  stillMs(round.memory.history, round.nowMs) > 0 &&
+  lastedMs(round, 'hung') >= HUNG_MS;
 
 /** Whatever the keeper cannot do or cannot see. */
 export function findTroubles(round: KeeperRound): void {
@@ -143,7 +77,13 @@ function findFailedStandby({ memory: { failure }, intent, obstacles }: KeeperRou
     obstacles.push({ code: 'keeper-failing', message: `the standby has failed: ${failure}` });
 }
 
-function findFailingActions({ memory, warnings }: KeeperRound): void {
+function findFailingActions(round: KeeperRound): void {
+  const { memory, warnings, obstacles, inspectionFailure = null } = round;
+  if (inspectionFailure !== null)
+    obstacles.push({
+      code: 'keeper-failing',
+      message: `the keeper cannot inspect the server: ${inspectionFailure}`,
+    });
   for (const kind of namesIn(memory.failures)) {
     const failure = memory.failures[kind];
     // A promotion reads the archive only once.
@@ -183,12 +123,8 @@ export function findTroublesOfPrimary({ inspection, ring, warnings, setup }: Kee
     });
 }
 
-export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
-  const {
-    server,
-    memory: { followProblem },
-    obstacles,
-  } = round;
+export function findTroublesOfStandby(round: FollowerRound, data: Data): void {
+  const [{ server, obstacles }, { followProblem }] = [round, round.state];
   if (followProblem?.kind === 'ahead')
     obstacles.push({
       code: 'data-ahead',
@@ -209,7 +145,7 @@ export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
     server?.isOpen === true &&
     server.session === null &&
     server.login?.kind !== 'refused' &&
-    lastedMs(round, 'blind') >= STALLED_MS
+    lastedMs(round, 'blocked') >= STALLED_MS
   )
     obstacles.push({ code: 'database-stalled', message: 'the server does not answer' });
   findDifferences(round);

@@ -1,6 +1,6 @@
 /** Decides whether the data of this site may become the primary. */
 import type { Wal } from '../documents/notes.ts';
-import { mayLackCommits, unansweredSites } from './answers.ts';
+import { acceptsLoss, mayLackCommits, unansweredSites } from './answers.ts';
 import { meetsFloor } from './data-floor.ts';
 import type { DataFault } from './facts.ts';
 import { newCopyCommand, repairFinding } from './repair.ts';
@@ -19,7 +19,7 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
       code: 'data-foreign',
       message: `the data here is that of another database; its system identifier is ${wal.system} instead of ${floor.system}, so check that the right volume is mounted`,
     };
-  if (ring.isWaived || ring.self.isBehind) return null;
+  if (acceptsLoss(ring, wal) || ring.self.isBehind) return null;
   const choice = ring.token === null ? '' : choiceAtHolder(setup.ticket, ring, wal);
   if (floor !== null && !meetsFloor(wal, floor))
     return {
@@ -28,7 +28,8 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
     };
   // The remaining answers may still prove that the later WAL has no acknowledged commit.
   const needsAll =
-    memory.isUnproven || (mayLackCommits(round) && unansweredSites(round).length === 0);
+    (memory.isUnproven && !ring.isWaived) ||
+    (mayLackCommits(round) && unansweredSites(round).length === 0);
   const later = sitesWithLaterWal(ring, wal).find((site) => needsAll || isOwedAll(round, site));
   return later === undefined
     ? null

@@ -2,6 +2,8 @@
 import type { KeeperNote, KeeperOrder, WalChunk } from '../documents/notes.ts';
 import type { KeeperAction, Lane } from './actions.ts';
 import { type Waiting } from './actions.ts';
+import type { KeeperFacts } from './facts.ts';
+import type { WalHistory, WalSample } from './wal-history.ts';
 
 /** What the primary knows about one other site. */
 export interface StandbyMemory {
@@ -18,6 +20,10 @@ export interface StandbyMemory {
   readonly joinLsn: number | null;
   /** The highest position that it has confirmed. */
   readonly lsn: number | null;
+  /** How often in a row it has held commits up, and when last. `isReplay`: only its replay did. */
+  readonly slow: { readonly times: number; readonly atMs: number; readonly isReplay: boolean };
+  /** When it last failed to keep up while it was marked. */
+  readonly laggedMs: number;
   /** The remaining fields are for `nearby.ts`. This is the last timeline that it was seen to follow; 0: none. */
   readonly timeline: number;
   /** Commits do not wait for it, although it may be current. */
@@ -36,6 +42,8 @@ export const unmarked: StandbyMemory = {
   enforcedSinceMs: null,
   joinLsn: null,
   lsn: null,
+  slow: { times: 0, atMs: -Infinity, isReplay: false },
+  laggedMs: -Infinity,
   timeline: 0,
   isExempt: false,
   awaited: null,
@@ -69,67 +77,8 @@ export interface Repair {
   readonly failures: number;
 }
 
-/** Conditions whose duration matters. */
-export type Condition =
-  | 'primary'
-  | 'blocked'
-  | 'catching-up'
-  | 'closed'
-  | 'blind'
-  | 'unapplied'
-  | 'ungranted'
-  | 'adrift'
-  | 'leaving'
-  | 'unarchived'
-  | 'doubled'
-  | 'opening'
-  | 'stuck'
-  | 'outdated'
-  | 'stranded'
-  | 'fetching'
-  | 'unanswered'
-  | 'quiet'
-  | 'watching'
-  | 'full';
-
-export interface KeeperMemory {
-  running: Partial<Record<Lane, KeeperAction | undefined>>;
-  notBeforeMs: Partial<Record<KeeperAction['kind'], number>>;
-  failures: Partial<
-    Record<
-      KeeperAction['kind'],
-      { readonly why: string; readonly firstMs: number; readonly lastMs: number } | undefined
-    >
-  >;
-  sinceMs: Partial<Record<Condition, number>>;
-  /** Why the cluster has to restart the resource; null: it need not. */
-  failure: string | null;
-  expectsServer: boolean;
-  /** The data may come from a snapshot: this keeper has not seen it as the primary, nor catch up with one. */
-  isUnproven: boolean;
-  /** The token under which `promotion` and `standbys` are valid. */
-  token: number | null;
-  promotion: Promotion | null;
-  standbys: Readonly<Record<string, StandbyMemory>>;
-  /** What the primary has last decided to wait for. */
-  waiting: Waiting | null;
-  /** The position up to which commits have succeeded. */
-  confirmedLsn: number;
-  /** The end of a record, for a floor when the standbys are in the middle of one. */
-  recordLsn: number;
-  raiseAtMs: number;
-  /** The archive may lack WAL before this position; 0: it does not; null: that is not known yet. */
-  gapUntil: number | null;
-  /** The end of the WAL in the last step. */
-  lastLsn: number;
-  /** How far a start or a promotion had come in the last step. */
-  progress: string;
-  /** What this site asks another one for, the last part that it has stored, and the last one that it has read for another site. */
-  walRequest: WalChunk['request'] | null;
-  appended: { readonly chunk: WalChunk; readonly atMs: number } | null;
-  served: WalChunk | null;
-  /** Its WAL ends with the clean shutdown of a primary. */
-  hasStoppedCleanly: boolean;
+/** What a server remembers that is not the primary. */
+interface Follower {
   /** The site whose primary the standby has compared its WAL with, and where that primary was then. */
   leader: { readonly site: string; readonly timeline: number; readonly lsn: number } | null;
   /** Why the standby does not follow the holder. */
@@ -143,10 +92,81 @@ export interface KeeperMemory {
     readonly isWhole: boolean;
   } | null;
   replay: { readonly lsn: number; readonly atMs: number; readonly bytesPerMs: number };
-  /** The purposes of the last checkpoints. */
-  checkpoints: readonly string[];
+  /** What this site asks another one for, and the last part that it has stored. */
+  walRequest: WalChunk['request'] | null;
+  appended: { readonly chunk: WalChunk; readonly atMs: number } | null;
+}
+
+/** What holds only under one fencing token. It outlasts a promotion and a restart of the server. */
+interface Holder {
+  readonly token: number | null;
+  standbys: Readonly<Record<string, StandbyMemory>>;
+}
+
+export interface StandbyState extends Follower {
+  readonly role: 'standby';
+}
+
+/** The cluster wants the server to be the primary, and it is not yet. */
+export interface CandidateState extends Follower, Holder {
+  readonly role: 'candidate';
+  promotion: Promotion;
+}
+
+export interface PrimaryState extends Holder {
+  readonly role: 'primary';
+  /** When this keeper first saw the primary open. */
+  openedMs: number | null;
+  /** What the primary has last decided to wait for. */
+  waiting: Waiting | null;
+  /** The oldest commit that waits: the WAL when it began to, and its transaction if it waits for a standby. */
+  oldestCommit: (WalSample & { readonly transaction: number | null }) | null;
+  /** The end of a record, for a floor when the standbys are in the middle of one. */
+  recordLsn: number;
+  raiseAtMs: number;
+  /** The archive may lack WAL before this position; 0: it does not; null: that is not known yet. */
+  gapUntil: number | null;
   /** What the archiver has to reach before that move. */
   archiveGoal: { readonly move: string; readonly lsn: number } | null;
+}
+
+export type RoleState = StandbyState | CandidateState | PrimaryState;
+
+/** Conditions whose duration matters, by the role in which they can hold. */
+export interface Conditions {
+  readonly any: 'stuck' | 'hung' | 'blocked' | 'leaving' | 'lagging' | 'ungranted';
+  readonly primary: 'unapplied' | 'unarchived' | 'doubled' | 'full' | 'holding';
+  readonly follower: 'adrift' | 'opening' | 'stranded' | 'fetching' | 'outdated';
+}
+
+export interface KeeperMemory {
+  state: RoleState;
+  history: WalHistory;
+  /** Since when each condition holds, and how much was left to do then. */
+  since: Partial<
+    Record<Conditions[keyof Conditions], { readonly atMs: number; readonly leftBytes: number }>
+  >;
+  running: Partial<Record<Lane, KeeperAction | undefined>>;
+  notBeforeMs: Partial<Record<KeeperAction['kind'], number>>;
+  failures: Partial<
+    Record<
+      KeeperAction['kind'],
+      { readonly why: string; readonly firstMs: number; readonly lastMs: number } | undefined
+    >
+  >;
+  /** The purposes of the last checkpoints. */
+  checkpoints: readonly string[];
+  /** Why the cluster has to restart the resource; null: it need not. */
+  failure: string | null;
+  expectsServer: boolean;
+  /** How far a start or a promotion had come in the last step. */
+  progress: string;
+  /** The data may come from a snapshot: this keeper has not seen it as the primary, nor catch up with one. */
+  isUnproven: boolean;
+  /** Its WAL ends with the clean shutdown of a primary. */
+  hasStoppedCleanly: boolean;
+  /** The last part of its WAL that it has read for another site. */
+  served: WalChunk | null;
   /** The settings that the running server has got late, from another site. */
   takenSettings: readonly string[];
   order: (KeeperOrder & { readonly hasStopped?: boolean }) | null;
@@ -156,36 +176,74 @@ export interface KeeperMemory {
 /** Until a backlog shows the real speed. */
 const REPLAYED_BYTES_PER_MS = 16 << 10;
 
-export const newKeeperMemory: Readonly<KeeperMemory> = {
-  running: {},
-  notBeforeMs: {},
-  failures: {},
-  sinceMs: {},
-  failure: null,
-  expectsServer: false,
-  isUnproven: true,
-  token: null,
-  promotion: null,
-  standbys: {},
-  waiting: null,
-  confirmedLsn: 0,
-  recordLsn: 0,
-  raiseAtMs: 0,
-  gapUntil: null,
-  lastLsn: 0,
-  progress: '',
-  walRequest: null,
-  appended: null,
-  served: null,
-  hasStoppedCleanly: false,
+const newStandby: StandbyState = {
+  role: 'standby',
   leader: null,
   followProblem: null,
   repair: null,
   unarchivedWal: null,
   replay: { lsn: 0, atMs: 0, bytesPerMs: REPLAYED_BYTES_PER_MS },
+  walRequest: null,
+  appended: null,
+};
+
+export const newKeeperMemory: Readonly<KeeperMemory> = {
+  state: newStandby,
+  history: [],
+  since: {},
+  running: {},
+  notBeforeMs: {},
+  failures: {},
   checkpoints: [],
-  archiveGoal: null,
+  failure: null,
+  expectsServer: false,
+  progress: '',
+  isUnproven: true,
+  hasStoppedCleanly: false,
+  served: null,
   takenSettings: [],
   order: null,
   reply: null,
 };
+
+/** The state for this step, which may change it. */
+export function nextState({ state, order }: KeeperMemory, facts: KeeperFacts): RoleState {
+  const { ring, server, intent, nowMs, setup } = facts;
+  const held: Holder = state.role === 'standby' ? { token: null, standbys: {} } : state;
+  const token = ring?.token ?? held.token;
+  const holder = { token, standbys: token === held.token ? held.standbys : {} };
+  if (server?.role === 'primary')
+    return state.role === 'primary' ? { ...state, ...holder } : newPrimary(holder);
+  const standby = state.role === 'primary' ? { ...newStandby } : standbyPartOf(state);
+  if (!isPromoting(intent, order)) return standby;
+  const promotion =
+    state.role === 'candidate' && token === held.token
+      ? state.promotion
+      : {
+          question: `${setup.run} ${String(nowMs)}`,
+          sinceMs: nowMs,
+          generation: ring?.generation ?? 0,
+        };
+  return { ...standby, ...holder, role: 'candidate', promotion };
+}
+
+/** A primary that is restarted by an order passes through the checks of a promotion. */
+export const isPromoting = (intent: KeeperFacts['intent'], order: KeeperMemory['order']): boolean =>
+  intent === 'promote' || (intent === 'primary' && order?.hasStopped === true);
+
+const newPrimary = (holder: Holder): PrimaryState => ({
+  role: 'primary',
+  ...holder,
+  openedMs: null,
+  waiting: null,
+  oldestCommit: null,
+  recordLsn: 0,
+  raiseAtMs: 0,
+  gapUntil: null,
+  archiveGoal: null,
+});
+
+function standbyPartOf(state: Follower): StandbyState {
+  const { leader, followProblem, repair, unarchivedWal, replay, appended } = state;
+  return { ...newStandby, leader, followProblem, repair, unarchivedWal, replay, appended };
+}

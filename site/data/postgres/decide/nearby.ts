@@ -7,7 +7,8 @@
  */
 import type { Data, KeeperSetup, WalSender } from './facts.ts';
 import type { RingRecord, Site } from './ring-record.ts';
-import { ENFORCED_MS, noteStandby, standbyAt, type KeeperRound } from './round.ts';
+import { ENFORCED_MS, noteStandby, standbyAt, type HolderRound } from './round.ts';
+import { minCopiesOf } from './slow-standbys.ts';
 import { latestTimeline } from './wal.ts';
 
 /** No commit waits for any standby. */
@@ -15,20 +16,20 @@ export const isAsynchronous = (setup: Pick<KeeperSetup, 'maxLagBytes' | 'isNearb
   setup.maxLagBytes !== null && setup.isNearby !== true;
 
 /** How far the site may lag; null: commits wait for it. */
-export const allowedLagOf = (round: KeeperRound, { address }: Site): number | null =>
+export const allowedLagOf = (round: HolderRound, { address }: Site): number | null =>
   isAsynchronous(round.setup) || standbyAt(round, address).isExempt
     ? round.setup.maxLagBytes
     : null;
 
 /** Whether a site that is current has every acknowledged commit. */
-export function hasAllCommits(round: KeeperRound, address: string): boolean {
+export function hasAllCommits(round: HolderRound, address: string): boolean {
   const { awaited, lsn } = standbyAt(round, address);
   return round.setup.maxLagBytes === null || (lsn ?? 0) >= (awaited?.fromLsn ?? Infinity);
 }
 
 /** `isAwaited`: the setting in force and the one in the file both name the site. */
 export function noteFollower(
-  round: KeeperRound,
+  round: HolderRound,
   { address, note }: Site,
   { wal }: Data,
   { sender, isAwaited }: { readonly sender: WalSender | undefined; readonly isAwaited: boolean },
@@ -47,11 +48,11 @@ export function noteFollower(
 }
 
 /** What an earlier run of the server has shown says nothing about the next one. */
-export function awaitAllAgain(round: KeeperRound, { others }: RingRecord): void {
+export function awaitAllAgain(round: HolderRound, { others }: RingRecord): void {
   for (const { address } of others) noteStandby(round, address, { isExempt: false, awaited: null });
 }
 
-export const currentSites = (round: KeeperRound, { others }: RingRecord): readonly Site[] =>
+export const currentSites = (round: HolderRound, { others }: RingRecord): readonly Site[] =>
   others.filter(({ address, isBehind }) => !isBehind && !standbyAt(round, address).isMarked);
 
 /**
@@ -59,7 +60,7 @@ export const currentSites = (round: KeeperRound, { others }: RingRecord): readon
  * Returns a neighbour for which a quorum must first confirm that it is current, because a promotion would not ask a site that is behind.
  */
 export function exemptDistantSites(
-  round: KeeperRound,
+  round: HolderRound,
   ring: RingRecord,
   { wal }: Data,
   lost: readonly Site[],
@@ -67,23 +68,24 @@ export function exemptDistantSites(
   const neighbours = currentSites(round, ring).filter(
     (site) =>
       site.isNeighbour === true &&
-      site.isAlive &&
+      site.isPresent &&
       site.note !== null &&
       !lost.includes(site) &&
       hasAllCommits(round, site.address),
   );
-  const isCovered = neighbours.some(({ address }) => standbyAt(round, address).isConfirmed);
+  const unconfirmed = neighbours.filter(({ address }) => !standbyAt(round, address).isConfirmed);
+  const isCovered = neighbours.length - unconfirmed.length >= Math.max(1, minCopiesOf(round) - 1);
   for (const { address, isNeighbour } of ring.others) {
     const hasFollowed = standbyAt(round, address).timeline === latestTimeline(wal).timeline;
     const isExempt = isCovered && hasFollowed && isNeighbour !== true;
     noteStandby(round, address, { isExempt, ...(isExempt && { awaited: null }) });
   }
-  return isCovered ? undefined : neighbours[0];
+  return isCovered ? undefined : unconfirmed[0];
 }
 
 /** Those of the `lost` sites that may be marked now. If no standby is left, the one with the most WAL goes last. */
 export function markableSites(
-  round: KeeperRound,
+  round: HolderRound,
   ring: RingRecord,
   lost: readonly Site[],
 ): readonly Site[] {

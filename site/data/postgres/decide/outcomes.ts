@@ -3,7 +3,14 @@ import { namesIn } from '../../../../core/ring/report/named-state.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import { actionTable, type ActionResult, type KeeperAction, type Outcome } from './actions.ts';
 import { unmarked, type Promotion } from './memory.ts';
-import { noteStandby, standbyAt, type KeeperRound } from './round.ts';
+import {
+  isCandidate,
+  isHolder,
+  noteStandby,
+  standbyAt,
+  type HolderRound,
+  type KeeperRound,
+} from './round.ts';
 
 const REPEATED_WITHIN_MS = 10_000;
 
@@ -32,7 +39,8 @@ export function noteOutcome(round: KeeperRound, outcome: Outcome): void {
   if (failure !== undefined || outcome.lacksWal === true)
     memory.notBeforeMs = { ...memory.notBeforeMs, [action.kind]: nowMs + pauseMs };
   if (action.kind === 'change-record') {
-    if (action.token === memory.token) noteChange(round, action.wanted, failure === undefined);
+    if (isHolder(round) && action.token === round.state.token)
+      noteChange(round, action.wanted, failure === undefined);
   } else if (action.kind === 'find-timeline') {
     // An archive that is down must not prevent a failover.
     notePromotion(round, { archivedTimeline: outcome.timeline ?? action.after });
@@ -40,16 +48,17 @@ export function noteOutcome(round: KeeperRound, outcome: Outcome): void {
   else noteFailure(round, action, failure);
 }
 
-function noteSuccess({ memory, nowMs }: KeeperRound, outcome: Outcome): void {
+function noteSuccess({ memory, state, nowMs }: KeeperRound, outcome: Outcome): void {
   const { action, lacksWal = false, chunk = null } = outcome;
   if (action.kind === 'read-wal') memory.served = chunk;
-  if (action.kind === 'append-wal') memory.appended = { chunk: action.chunk, atMs: nowMs };
   if (action.kind === 'start') memory.expectsServer = true;
   if (action.kind === 'stop') memory.expectsServer = false;
   if (action.kind === 'checkpoint')
     memory.checkpoints = [...memory.checkpoints.slice(-3), action.purpose];
+  if (state.role === 'primary') return;
+  if (action.kind === 'append-wal') state.appended = { chunk: action.chunk, atMs: nowMs };
   if (action.kind === 'keep-unarchived')
-    memory.unarchivedWal = {
+    state.unarchivedWal = {
       from: action.range.from,
       until: action.range.until,
       isWhole: !lacksWal,
@@ -60,21 +69,23 @@ function noteFailure({ memory }: KeeperRound, { kind }: KeeperAction, why: strin
   if (kind === 'start' || kind === 'promote' || kind === 'stop') memory.failure ??= why;
 }
 
-function noteChange(round: KeeperRound, wanted: WantedCopy, isStored: boolean): void {
+function noteChange(round: HolderRound, wanted: WantedCopy, isStored: boolean): void {
   if (wanted.kind === 'current')
     noteStandby(round, wanted.site, { isJoining: false, isConfirmed: isStored });
   if (!isStored) return;
   if (wanted.kind === 'behind') {
-    const { lsn, isMarkUnused } = standbyAt(round, wanted.site);
-    noteStandby(round, wanted.site, { ...unmarked, isMarked: true, isMarkUnused, lsn });
+    const { lsn, isMarkUnused, slow } = standbyAt(round, wanted.site);
+    const kept = { isMarkUnused, lsn, slow, laggedMs: round.nowMs };
+    noteStandby(round, wanted.site, { ...unmarked, ...kept, isMarked: true });
   }
-  if (wanted.kind === 'generation' && wanted.value === round.memory.promotion?.timeline)
+  if (!isCandidate(round)) return;
+  if (wanted.kind === 'generation' && wanted.value === round.state.promotion.timeline)
     notePromotion(round, { isReserved: true });
   if (wanted.kind === 'floor') notePromotion(round, { isFloorStored: true });
 }
 
-export function notePromotion({ memory }: KeeperRound, part: Partial<Promotion>): void {
-  memory.promotion &&= { ...memory.promotion, ...part };
+export function notePromotion({ state }: KeeperRound, part: Partial<Promotion>): void {
+  if (state.role === 'candidate') state.promotion = { ...state.promotion, ...part };
 }
 
 export function endOrder(

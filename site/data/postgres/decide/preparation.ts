@@ -2,15 +2,28 @@
  * Does the slow parts of a move while clients still write. The primary writes a checkpoint, the target replays it and writes its own,
  * and the primary then writes what has changed meanwhile, so that its shutdown has little left to do.
  */
+import { sizeText } from '../../../../core/base/byte-size.ts';
 import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
 import type { ComingMove } from '../../../../core/ring/member/keeper-requests.ts';
-import { knownReplicas } from './describe.ts';
+import type { WalSender } from './facts.ts';
+import { currentSites, hasAllCommits } from './nearby.ts';
 import { holdClients } from './poolers.ts';
 import { hurryReplay } from './promotion.ts';
+import { countedSites, sendersOf } from './replication.ts';
 import type { Site } from './ring-record.ts';
-import { hasCheckpoint, NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
+import {
+  hasCheckpoint,
+  isPrimary,
+  NEAR_BYTES,
+  replayLagOf,
+  timeLeftText,
+  type KeeperRound,
+  type PrimaryRound,
+} from './round.ts';
 import { unsyncedSlots } from './slots.ts';
 import { hostBeforeMove } from './host.ts';
+import { keepsUp } from './wal-history.ts';
+import { latestTimeline } from './wal.ts';
 
 type Progress = Omit<NonNullable<KeeperSummary['preparation']>, 'move'>;
 
@@ -29,7 +42,7 @@ export function prepareMove(round: KeeperRound): KeeperSummary['preparation'] {
     server.login?.kind !== 'refused';
   const progress = !isPossible
     ? done
-    : isHome
+    : isPrimary(round)
       ? prepareHome(round, move, partner)
       : prepareTarget(round, move, partner);
   const { why } = memory.failures.checkpoint ?? {};
@@ -42,8 +55,8 @@ export function prepareMove(round: KeeperRound): KeeperSummary['preparation'] {
   };
 }
 
-function prepareHome(round: KeeperRound, { id }: ComingMove, target: Site): Progress {
-  const { memory, inspection, warnings } = round;
+function prepareHome(round: PrimaryRound, { id }: ComingMove, target: Site): Progress {
+  const { state, inspection, warnings } = round;
   const archive = inspection?.archive ?? null;
   if (round.poolers?.pause?.purpose === id) return holdClients(round, id);
   if (warnings.some(({ code }) => code === 'archive-failing'))
@@ -52,8 +65,8 @@ function prepareHome(round: KeeperRound, { id }: ComingMove, target: Site): Prog
   // begins a new segment at its shutdown anyway.
   if (!hasCheckpoint(round, id, archive === null)) return busy('writes a checkpoint');
   if (archive !== null) {
-    if (memory.archiveGoal?.move !== id) memory.archiveGoal = { move: id, lsn: archive.presentLsn };
-    if (archive.nextLsn < memory.archiveGoal.lsn)
+    if (state.archiveGoal?.move !== id) state.archiveGoal = { move: id, lsn: archive.presentLsn };
+    if (archive.nextLsn < state.archiveGoal.lsn)
       return busy(`archives ${String(archive.waitingFiles)} WAL files`);
   }
   if (target.note !== null) {
@@ -64,18 +77,44 @@ function prepareHome(round: KeeperRound, { id }: ComingMove, target: Site): Prog
   return lastStage(round, id);
 }
 
-const SENT_BYTES_MAX = NEAR_BYTES / 4;
-
-/** With `nearby`, commits do not keep the distant standbys close, and the shutdown would wait for all of them. */
-function lastStage(round: KeeperRound, id: string): Progress {
+/** The shutdown would wait for the target, and the first commits there for any other site that lags. `replication.ts` marks those. */
+function lastStage(round: PrimaryRound, id: string): Progress {
+  const { ring, data, memory, nowMs } = round;
   const purpose = `${id} again`;
-  const lags = knownReplicas(round).map(({ state, lagBytes }) =>
-    state === 'async' ? (lagBytes ?? 0) : 0,
-  );
-  const isLagging = round.setup.isNearby === true && Math.max(...lags) > SENT_BYTES_MAX;
-  if (isLagging && !round.memory.checkpoints.includes(purpose))
-    return busy('sends its WAL to the distant standbys');
+  if (ring !== null && 'wal' in data && !memory.checkpoints.includes(purpose))
+    for (const site of countedSites(round, ring)) {
+      const [sender] = sendersOf(round, site, latestTimeline(data.wal).timeline);
+      if (sender === undefined || keepsUp(memory.history, sender.flushLsn, nowMs)) continue;
+      const bytes = data.wal.end - sender.flushLsn;
+      const left = `${sizeText(bytes)}${timeLeftText(round, 'lagging', bytes)}`;
+      return busy(`sends its WAL to ${site.address}, which lacks ${left}`);
+    }
   return hasCheckpoint(round, purpose) ? holdClients(round, id) : busy('writes a last checkpoint');
+}
+
+/** The processes that send WAL, and for how long a shutdown waits for them after its checkpoint. */
+export interface AwaitedSenders {
+  readonly pids: readonly number[];
+  /** null: as long as they advance. */
+  readonly limitMs: number | null;
+}
+
+/** A standby that has every acknowledged commit needs the rest of the WAL only to spare this site a rewind. */
+export const SPARE_REWIND_MS = 5000;
+
+/** Once clients are stopped, only the copy that continues may hold them up. null: unknown. */
+export function sendersForShutdown(round: KeeperRound): AwaitedSenders | null {
+  const { ring, data, server } = round;
+  if (!isPrimary(round) || ring === null || 'fault' in data || !server?.session) return null;
+  const target = ring.others.filter(({ address }) => address === ring.move?.to);
+  const sites = target.length > 0 ? target : currentSites(round, ring);
+  const sendersAt = (some: readonly Site[]): readonly WalSender[] =>
+    some.flatMap((site) => sendersOf(round, site, latestTimeline(data.wal).timeline));
+  const complete = sendersAt(sites.filter(({ address }) => hasAllCommits(round, address)));
+  const furthest = sendersAt(sites).toSorted((a, b) => b.flushLsn - a.flushLsn);
+  return complete.length > 0
+    ? { pids: complete.map(({ pid }) => pid), limitMs: SPARE_REWIND_MS }
+    : { pids: furthest.slice(0, 1).map(({ pid }) => pid), limitMs: null };
 }
 
 function prepareTarget(round: KeeperRound, { id }: ComingMove, { note }: Site): Progress {

@@ -2,7 +2,7 @@
 import { archivedLsnOf, watchArchive } from './archive.ts';
 import { floorText, floorToContinue } from './data-floor.ts';
 import type { Data } from './facts.ts';
-import { hasAllCommits } from './nearby.ts';
+import { hasAllCommits, isAsynchronous } from './nearby.ts';
 import { countedSites, sendersOf, waitingOf, watchStandbys } from './replication.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import {
@@ -12,7 +12,7 @@ import {
   lastedMs,
   noteStandby,
   standbyAt,
-  type KeeperRound,
+  type PrimaryRound,
 } from './round.ts';
 import { keepSlotsOfPrimary } from './slots.ts';
 import { latestTimeline, positionAt } from './wal.ts';
@@ -24,14 +24,15 @@ const RAISE_EVERY_MS = 1000;
 const PAGE_BYTES = 1024;
 
 /** `mayDecide`: false if the data lacks commits. The sites that have them must then stay current. */
-export function keepPrimary(round: KeeperRound, data: Data, mayDecide: boolean): void {
-  const { memory, ring } = round;
-  lastedMs(round, 'primary');
+export function keepPrimary(round: PrimaryRound, data: Data, mayDecide: boolean): void {
+  const { state, ring } = round;
+  state.openedMs ??= round.nowMs;
+  noteUnsyncedCommits(round, data);
   if (ring === null || ring.token === null || !mayDecide) return applyWaiting(round, data, false);
   const changes = watchStandbys(round, ring, data);
-  const before = memory.waiting;
-  memory.waiting = waitingOf(round, ring, latestTimeline(data.wal).timeline);
-  applyWaiting(round, data, before?.names !== memory.waiting.names);
+  const before = state.waiting;
+  state.waiting = waitingOf(round, ring, latestTimeline(data.wal).timeline);
+  applyWaiting(round, data, before?.names !== state.waiting.names);
   const mark = changes.find(({ kind }) => kind === 'behind');
   if (mark?.kind === 'behind') markSite(round, ring, mark.site);
   const [clear] = mark === undefined ? changes : [];
@@ -44,7 +45,15 @@ export function keepPrimary(round: KeeperRound, data: Data, mayDecide: boolean):
   allowRewinds(round, ring, data);
 }
 
-function markSite(round: KeeperRound, ring: RingRecord, site: string): void {
+/** A site that already has synchronous replication would take its promotion for lossless (`repair.ts`). */
+function noteUnsyncedCommits(round: PrimaryRound, { unsyncedLsn = 0, wal }: Data): void {
+  const lsn = isAsynchronous(round.setup)
+    ? Number.MAX_SAFE_INTEGER
+    : Math.min(unsyncedLsn, wal.end);
+  if (lsn !== unsyncedLsn) begin(round, { kind: 'note-unsynced', lsn });
+}
+
+function markSite(round: PrimaryRound, ring: RingRecord, site: string): void {
   const isMarkUnused =
     hasAllCommits(round, site) &&
     !standbyAt(round, site).isTainted &&
@@ -54,11 +63,8 @@ function markSite(round: KeeperRound, ring: RingRecord, site: string): void {
 }
 
 /** The file counts as well as the running value, because any reload applies it. */
-function applyWaiting(round: KeeperRound, { written }: Data, isNew: boolean): void {
-  const {
-    memory: { waiting, failures },
-    server,
-  } = round;
+function applyWaiting(round: PrimaryRound, { written }: Data, isNew: boolean): void {
+  const [{ waiting }, { failures }, { server }] = [round.state, round.memory, round];
   if (waiting === null) return;
   // After a failure, only another attempt shows when the file can be written again.
   const isWritten =
@@ -78,20 +84,20 @@ function applyWaiting(round: KeeperRound, { written }: Data, isNew: boolean): vo
 }
 
 /** What this site and all of those have on disk; 0: unknown. */
-export const commonLsn = (round: KeeperRound, sites: readonly Site[], { wal }: Data): number =>
+const commonLsn = (round: PrimaryRound, sites: readonly Site[], { wal }: Data): number =>
   Math.min(wal.end, ...sites.map(({ address }) => standbyAt(round, address).lsn ?? 0));
 
-function raiseFloor(round: KeeperRound, ring: RingRecord, data: Data): void {
-  const { memory, server, nowMs } = round;
-  if (!ring.takesFloor || nowMs < memory.raiseAtMs) return;
+function raiseFloor(round: PrimaryRound, ring: RingRecord, data: Data): void {
+  const { state, server, nowMs } = round;
+  if (!ring.takesFloor || nowMs < state.raiseAtMs) return;
   const before = floorToContinue(data.wal, ring.floor, ring.isWaived);
   const common = commonLsn(round, countedSites(round, ring), data);
   const recordLsn = server?.session?.recordLsn ?? 0;
   const lsn =
     common % PAGE_BYTES === 0
-      ? ([recordLsn, memory.recordLsn].find((one) => one <= common) ?? 0)
+      ? ([recordLsn, state.recordLsn].find((one) => one <= common) ?? 0)
       : common;
-  if (memory.recordLsn <= common) memory.recordLsn = recordLsn;
+  if (state.recordLsn <= common) state.recordLsn = recordLsn;
   const haveAllFollowed = common > 0 && ring.others.every(({ isBehind }) => !isBehind);
   const value = floorText({
     ...before,
@@ -105,25 +111,25 @@ function raiseFloor(round: KeeperRound, ring: RingRecord, data: Data): void {
     (isFirst || value !== floorText(before)) &&
     changeRecord(round, ring, { kind: isFirst ? 'floor' : 'next-floor', value })
   )
-    memory.raiseAtMs = nowMs + RAISE_EVERY_MS;
+    state.raiseAtMs = nowMs + RAISE_EVERY_MS;
 }
 
 /** The checkpointer releases no commit while it hurries, so this waits until no commit depends on it. */
-function allowRewinds(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
-  const { inspection, server, memory } = round;
+function allowRewinds(round: PrimaryRound, ring: RingRecord, { wal }: Data): void {
+  const { inspection, server, state } = round;
   const { timeline } = latestTimeline(wal);
   const session = server?.session;
   if (
     inspection === null ||
     inspection.checkpointTimeline === timeline ||
     session?.isEnforced !== true ||
-    session.names !== memory.waiting?.names
+    session.names !== state.waiting?.names
   )
     return;
   const isNeeded = ring.others.some(
     (site) =>
       standbyAt(round, site.address).isMarked &&
-      (site.note?.isLeaving ?? (site.isAlive && sendersOf(round, site, timeline).length === 0)),
+      (site.note?.isLeaving ?? (site.isPresent && sendersOf(round, site, timeline).length === 0)),
   );
   if (isNeeded && lastedMs(round, 'leaving') >= RELOAD_AGAIN_MS)
     hasCheckpoint(round, `timeline ${String(timeline)}`);

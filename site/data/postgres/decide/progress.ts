@@ -1,5 +1,5 @@
 /** Bounds a start, a promotion and the release of commits by their progress. One that advances may take hours. */
-import { isReleasePending } from './health.ts';
+import { isReleasePending } from './commit-wait.ts';
 import { unansweredSites } from './answers.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 
@@ -34,7 +34,7 @@ const isPromotionDue = (round: KeeperRound): boolean =>
   round.server?.role === 'primary' ? !round.server.isOpen : unansweredSites(round).length === 0;
 
 /** A standby may need WAL from a primary before it can open, so it counts as stuck only while it can reach one. */
-function isOpeningDue({ server, memory, ring }: KeeperRound): boolean {
+function isOpeningDue({ server, memory, state, ring }: KeeperRound): boolean {
   const action = memory.running.main?.kind;
   if (action === 'start') return true;
   if (server === null || server.isOpen || (action ?? 'follow') !== 'follow') return false;
@@ -42,7 +42,7 @@ function isOpeningDue({ server, memory, ring }: KeeperRound): boolean {
     server.role === 'primary' ||
     (!server.isStreaming &&
       ring?.holder?.note?.role === 'primary' &&
-      memory.followProblem === null &&
+      (state.role === 'primary' || state.followProblem === null) &&
       memory.failures['ask-primary'] === undefined)
   );
 }

@@ -21,6 +21,7 @@ import {
   replayLagOf,
   standbyAt,
   startStandby,
+  type CandidateRound,
   type KeeperRound,
 } from './round.ts';
 import { latestTimeline } from './wal.ts';
@@ -28,13 +29,8 @@ import { latestTimeline } from './wal.ts';
 /** Without a quorum, the next numbers are left to the other sites, which may promote their copies without knowing of this one. */
 const PROVISIONAL_STEP = 32;
 
-export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data): void {
-  const { memory, server, nowMs, setup } = round;
-  const promotion = (memory.promotion ??= {
-    question: `${setup.run} ${String(nowMs)}`,
-    sinceMs: nowMs,
-    generation: ring.generation,
-  });
+export function becomePrimary(round: CandidateRound, ring: RingRecord, data: Data): void {
+  const [{ memory, server }, { promotion }] = [round, round.state];
   round.isEager = true;
   hurryReplay(round);
   if (memory.running.main !== undefined) return;
@@ -76,7 +72,7 @@ const mayResume = (
   ((floor?.resumedLsn ?? 0) < wal.end || resumedLsn === wal.end);
 
 /** A standby that is connected could still learn of another timeline, and one that heads for another would name it as its parent. */
-function isStandbyAlone(round: KeeperRound, { targetTimelines }: Data): boolean {
+function isStandbyAlone(round: CandidateRound, { targetTimelines }: Data): boolean {
   const { server } = round;
   if (server === null) startStandby(round);
   else if (server.following !== null) begin(round, { kind: 'follow', following: null });
@@ -89,22 +85,22 @@ function isStandbyAlone(round: KeeperRound, { targetTimelines }: Data): boolean 
 const OPEN_MS = 5000;
 
 /** Only the replay proves that the WAL is intact up to its end, so the data is judged once more after it. */
-function hasReplayedAll(round: KeeperRound): boolean {
-  const { server, memory, nowMs } = round;
+function hasReplayedAll(round: CandidateRound): boolean {
+  const { server, state, nowMs } = round;
   if (server?.session) return replayLagOf(round) === 0;
   if (server?.isInCrashRecovery === true) notePromotion(round, { recoveredMs: nowMs });
-  const { sinceMs = 0, recoveredMs = sinceMs } = memory.promotion ?? {};
+  const { sinceMs, recoveredMs = sinceMs } = state.promotion;
   return server?.login?.kind === 'refused' || nowMs - recoveredMs >= OPEN_MS;
 }
 
 /** null: not yet. */
 function reservedTimeline(
-  round: KeeperRound,
+  round: CandidateRound,
   ring: RingRecord,
   { wal, newestTimeline }: Data,
   isDirect: boolean,
 ): number | null {
-  const { timeline = 0, isReserved = false, archivedTimeline } = round.memory.promotion ?? {};
+  const { timeline = 0, isReserved = false, archivedTimeline } = round.state.promotion;
   const own = latestTimeline(wal).timeline;
   const isValid =
     timeline >= ring.generation && (isDirect ? timeline === own : timeline > newestTimeline);
@@ -124,19 +120,20 @@ function reservedTimeline(
 
 /** A former primary records that it continues. A waiver must last until the promotion, and any new floor would end it. */
 function isFloorReady(
-  round: KeeperRound,
+  round: CandidateRound,
   ring: RingRecord,
   { wal, ownTimeline }: Data,
   isDirect: boolean,
 ): boolean {
   const isNeeded = isDirect || (ownTimeline === latestTimeline(wal).timeline && !ring.isWaived);
-  if (!ring.takesFloor || !isNeeded || round.memory.promotion?.isFloorStored === true) return true;
+  if (!ring.takesFloor || !isNeeded || round.state.promotion.isFloorStored === true) return true;
   const floor = floorToContinue(wal, ring.floor, ring.isWaived);
   if (isDirect) notePromotion(round, { resumedLsn: wal.end });
   const next = isDirect
     ? { ...floor, resumedLsn: wal.end }
     : {
         ...floor,
+        resumedLsn: Math.max(floor.resumedLsn, wal.end),
         doubtedLsn: Math.min(floor.doubtedLsn || Infinity, latestTimeline(wal).begin + 1),
       };
   changeRecord(round, ring, { kind: 'floor', value: floorText(next) });
@@ -144,7 +141,7 @@ function isFloorReady(
 }
 
 /** Commits will not wait for the sites that are behind already. An earlier request to clear such a mark may still be on its way. */
-function areMarksReady(round: KeeperRound, ring: RingRecord): boolean {
+function areMarksReady(round: CandidateRound, ring: RingRecord): boolean {
   const site = ring.others.find(
     ({ address, isBehind }) => isBehind && !standbyAt(round, address).isMarked,
   );

@@ -3,11 +3,17 @@ import type { Wal } from '../documents/notes.ts';
 import type { Outcome, Upstream } from './actions.ts';
 import { sitesInDoubt } from './answers.ts';
 import { isAsynchronous } from './nearby.ts';
-import { meetsFloor } from './data-floor.ts';
+import { meetsFloor, type DataFloor } from './data-floor.ts';
 import type { Data, DataFault, KeeperFacts } from './facts.ts';
-import type { KeeperMemory, Repair } from './memory.ts';
+import type { Repair, StandbyState } from './memory.ts';
 import type { RingRecord } from './ring-record.ts';
-import { begin, type KeeperFinding, type KeeperRound } from './round.ts';
+import {
+  begin,
+  isFollower,
+  type FollowerRound,
+  type KeeperFinding,
+  type KeeperRound,
+} from './round.ts';
 import {
   divergence,
   hasMoreOf,
@@ -27,14 +33,13 @@ export function refusalToJoin(
   { wal, ownTimeline }: Data,
   primary: Wal,
   fork: Position | null,
-): KeeperMemory['followProblem'] {
+): StandbyState['followProblem'] {
   if (wal.system !== primary.system) return { kind: 'unusable', why: FOREIGN };
   if (fork === null) return null;
   // Only the site that has written a timeline may have more of it than the site that has continued it after a crash.
   const isDoubted =
     floor !== null &&
-    floor.doubtedLsn > 0 &&
-    fork.lsn >= floor.doubtedLsn &&
+    isDoubtedAt(floor, primary, fork.lsn) &&
     ownTimeline < fork.timeline &&
     !hasMoreOf(fork, primary, wal);
   if (isDoubted || !meetsFloor(primary, floor))
@@ -48,6 +53,12 @@ export function refusalToJoin(
         why: 'one of the servers was promoted without geobooth, so both have the same timeline',
       }
     : null;
+}
+
+/** A site that stays behind prolongs the doubt, which must not extend to later failovers. Earlier releases did not record its end. */
+function isDoubtedAt({ doubtedLsn, resumedLsn }: DataFloor, primary: Wal, lsn: number): boolean {
+  const hasEnd = primary.branches.some(({ begin: at }) => at >= doubtedLsn && at <= resumedLsn);
+  return doubtedLsn > 0 && lsn >= doubtedLsn && (!hasEnd || lsn <= resumedLsn);
 }
 
 const FOREIGN = 'the data here is from another database system than that of the primary';
@@ -69,7 +80,8 @@ export function doubtAboutData(
   const fork = divergence(data.wal, primary);
   const refusal = refusalToJoin(ring, data, { ...primary, end: Infinity }, fork);
   if (refusal !== null) return refusal.why;
-  return fork === null || isLosslessFork(ring, data, primary)
+  const isUnsynced = fork?.timeline === data.ownTimeline && fork.lsn < (data.unsyncedLsn ?? 0);
+  return fork === null || (!isUnsynced && isLosslessFork(ring, data, primary))
     ? null
     : `the WAL after ${lsnText(fork.lsn)} exists only here, and may have commits that were acknowledged before a forced grant, a restore or an asynchronous failover`;
 }
@@ -115,13 +127,13 @@ export function neighbourToCopy({ holder, others }: RingRecord): string | undefi
 const CONFIRMATIONS = 2;
 
 /** Call it when a primary has just answered, and the data cannot follow it as it is. True: a copy has begun. */
-export function copyIfNeeded(round: KeeperRound, ring: RingRecord, upstream: Upstream): boolean {
-  const { memory, data } = round;
-  const repair = memory.repair ?? NO_REPAIR;
+export function copyIfNeeded(round: FollowerRound, ring: RingRecord, upstream: Upstream): boolean {
+  const { state, data } = round;
+  const repair = state.repair ?? NO_REPAIR;
   const isUnusable = 'fault' in data;
   if (!isUnusable && repair.need === null) return false;
   const doubt = doubtAboutData(ring, data, upstream.wal);
-  memory.repair = { ...repair, doubt };
+  state.repair = { ...repair, doubt };
   const isConfirmed = isUnusable || (repair.need?.count ?? 0) >= CONFIRMATIONS;
   return (
     doubt === null &&
@@ -136,23 +148,23 @@ const PAUSE_MS = { first: 5000, rewind: 30_000, copy: 300_000 } as const;
 const pauseAfter = (kind: 'rewind' | 'copy', attempts: number): number =>
   Math.min(PAUSE_MS[kind], PAUSE_MS.first * 2 ** attempts);
 
-export function noteRepair({ memory, nowMs }: KeeperRound, outcome: Outcome): void {
+export function noteRepair({ memory, state, nowMs }: FollowerRound, outcome: Outcome): void {
   const {
     action: { kind },
     failure,
   } = outcome;
   if (kind !== 'rewind' && kind !== 'copy' && kind !== 'fetch-wal') return;
-  const before = memory.repair ?? NO_REPAIR;
+  const before = state.repair ?? NO_REPAIR;
   const why = needOf(outcome);
-  if (why !== undefined) memory.repair = afterNeed(before, why);
-  else if (failure === undefined) [memory.repair, memory.followProblem] = [null, null];
+  if (why !== undefined) state.repair = afterNeed(before, why);
+  else if (failure === undefined) [state.repair, state.followProblem] = [null, null];
   if (kind === 'fetch-wal') return;
   // The next step starts the server if the action has stopped it.
   memory.expectsServer = false;
   memory.failures = { ...memory.failures, [kind]: undefined };
-  if (failure !== undefined) memory.repair = afterFailure(before, kind, failure);
+  if (failure !== undefined) state.repair = afterFailure(before, kind, failure);
   const attempts = why === undefined ? before.failures : (before.need?.count ?? 0);
-  if (memory.repair !== null)
+  if (state.repair !== null)
     memory.notBeforeMs = { ...memory.notBeforeMs, [kind]: nowMs + pauseAfter(kind, attempts) };
 }
 
@@ -177,7 +189,7 @@ const afterFailure = (before: Repair, kind: 'rewind' | 'copy', why: string): Rep
 /** `why` the data cannot follow as it is. */
 export function repairFinding(round: KeeperRound, why: string): KeeperFinding {
   const { memory, copiedPercent = null } = round;
-  const { doubt, failure } = memory.repair ?? NO_REPAIR;
+  const { doubt, failure } = (isFollower(round) ? round.state.repair : null) ?? NO_REPAIR;
   if (memory.running.main?.kind === 'copy')
     return {
       code: 'database-copying',
@@ -198,8 +210,8 @@ export function repairFinding(round: KeeperRound, why: string): KeeperFinding {
 }
 
 /** For data that is intact. */
-export function findRepair(round: KeeperRound): void {
-  const { repair } = round.memory;
+export function findRepair(round: FollowerRound): void {
+  const { repair } = round.state;
   if (repair !== null)
     round.obstacles.push(
       repairFinding(round, repair.need?.why ?? 'the data cannot follow the primary'),

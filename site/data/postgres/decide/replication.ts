@@ -7,7 +7,7 @@ import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import type { Data, KeeperFacts, WalSender } from './facts.ts';
 import { type Waiting } from './actions.ts';
-import { isAwaitedIn, standbyName, waitingForAll } from './names.ts';
+import { isAwaitedIn, NO_STANDBY, standbyName, waitingForAll } from './names.ts';
 import {
   allowedLagOf,
   currentSites,
@@ -20,28 +20,30 @@ import type { RingRecord, Site } from './ring-record.ts';
 import {
   ENFORCED_MS,
   lastedMs,
-  NEAR_BYTES,
   noteStandby,
   standbyAt,
-  type KeeperRound,
+  type HolderRound,
+  type PrimaryRound,
 } from './round.ts';
+import { isFastEnough, isHoldingCommits, knowsMinCopies, minCopiesOf } from './slow-standbys.ts';
 import { areWritesFailing } from './volumes.ts';
+import { keepsUp } from './wal-history.ts';
 import { latestTimeline } from './wal.ts';
 
-/** Commits at a new primary wait this long for the standby of a site that is alive. Then a failed move can still return. */
+/** Commits at a new primary wait this long for the standby of a site that is present. Then a failed move can still return. */
 const CONNECT_MS = 3000;
 /** After this time without a session, the notes of the other keepers have to show who is connected. */
 const BLIND_MS = 3000;
 /** The sender of a broken connection ends sooner. */
 const DOUBLED_MS = 5000;
 
-export const countedSites = (round: KeeperRound, { others }: RingRecord): readonly Site[] =>
+export const countedSites = (round: HolderRound, { others }: RingRecord): readonly Site[] =>
   others.filter(({ address }) => {
     const { isMarked, isJoining } = standbyAt(round, address);
     return !isMarked || isJoining;
   });
 
-export const awaitedSites = (round: KeeperRound, ring: RingRecord): readonly Site[] =>
+const awaitedSites = (round: HolderRound, ring: RingRecord): readonly Site[] =>
   countedSites(round, ring).filter((site) => allowedLagOf(round, site) === null);
 
 export const sendersOf = (
@@ -61,7 +63,7 @@ const hasImpostor = ({ server }: KeeperFacts, site: Site, { wal }: Data): boolea
   ) === true;
 
 /** A logical subscriber must not get what a site that may take over lacks. It would wait for ever for a standby without a slot. */
-export function waitingOf(round: KeeperRound, ring: RingRecord, timeline: number): Waiting {
+export function waitingOf(round: HolderRound, ring: RingRecord, timeline: number): Waiting {
   const sites = countedSites(round, ring);
   const withSlot =
     round.server?.usesSlot === false
@@ -72,8 +74,9 @@ export function waitingOf(round: KeeperRound, ring: RingRecord, timeline: number
               ({ isStreaming, hasSlot }) => isStreaming && !hasSlot,
             ),
         );
+  const names = awaitedSites(round, ring).map((site) => standbyName(site, timeline));
   return {
-    names: waitingForAll(awaitedSites(round, ring).map((site) => standbyName(site, timeline))),
+    names: waitingForAll(names.length + 1 < minCopiesOf(round) ? [...names, NO_STANDBY] : names),
     slots: withSlot
       .map(({ slot }) => slot)
       .toSorted()
@@ -83,7 +86,7 @@ export function waitingOf(round: KeeperRound, ring: RingRecord, timeline: number
 
 /** Notes what each standby has confirmed, and whether commits should wait for it. Returns the changes that the record needs. */
 export function watchStandbys(
-  round: KeeperRound,
+  round: PrimaryRound,
   ring: RingRecord,
   data: Data,
 ): readonly WantedCopy[] {
@@ -112,7 +115,7 @@ export function watchStandbys(
   ];
 }
 
-function neededChanges(round: KeeperRound, ring: RingRecord, data: Data): readonly WantedCopy[] {
+function neededChanges(round: PrimaryRound, ring: RingRecord, data: Data): readonly WantedCopy[] {
   return ring.others.flatMap((site): WantedCopy[] => {
     const { address } = site;
     if (hasImpostor(round, site, data))
@@ -123,9 +126,12 @@ function neededChanges(round: KeeperRound, ring: RingRecord, data: Data): readon
     if (!standbyAt(round, address).isMarked)
       return needsMark(round, ring, site, data) ? [{ kind: 'behind', site: address }] : [];
     if (isMarkInVain(round, site, data)) return [{ kind: 'current', site: address }];
-    return !ring.isProvisional && hasJoined(round, site, data) && isFloorOnTimeline(ring, data)
-      ? [{ kind: 'current', site: address }]
-      : [];
+    const isCurrent =
+      !ring.isProvisional &&
+      hasJoined(round, site, data) &&
+      isFloorOnTimeline(ring, data) &&
+      knowsMinCopies(round, site);
+    return isCurrent ? [{ kind: 'current', site: address }] : [];
   });
 }
 
@@ -134,7 +140,7 @@ const isFloorOnTimeline = ({ floor, takesFloor }: RingRecord, { wal }: Data): bo
   !takesFloor || floor?.timeline === latestTimeline(wal).timeline;
 
 /** The setting that would release the commits could not be written, so the site still has all that were acknowledged. */
-function isMarkInVain(round: KeeperRound, site: Site, data: Data): boolean {
+function isMarkInVain(round: PrimaryRound, site: Site, data: Data): boolean {
   const name = standbyName(site, latestTimeline(data.wal).timeline);
   if (mayHaveMissedCommits(round, site, data) || !isAwaitedIn(data.written.names, name))
     noteStandby(round, site.address, { isMarkUnused: false });
@@ -144,13 +150,36 @@ function isMarkInVain(round: KeeperRound, site: Site, data: Data): boolean {
 }
 
 /** A mark would only prevent a failover if the commits could not be released afterwards. */
-const canReleaseCommits = ({ inspection, diskSilentMs, memory }: KeeperRound): boolean =>
+export const canReleaseCommits = ({ inspection, diskSilentMs, memory }: PrimaryRound): boolean =>
   inspection?.ignoresReloads !== true &&
   diskSilentMs === 0 &&
   memory.failures['wait-for'] === undefined;
 
+/** `min-copies` lets no commit succeed without the site, so nothing is gained by giving it up. */
+function isNeededCopy(round: PrimaryRound, site: Site): boolean {
+  const { ring, data } = round;
+  if (ring === null || 'fault' in data) return false;
+  const { timeline } = latestTimeline(data.wal);
+  const others = countedSites(round, ring).filter(
+    (one) => one !== site && sendersOf(round, one, timeline).some(({ isStreaming }) => isStreaming),
+  );
+  return others.length + 1 < minCopiesOf(round);
+}
+
+/** Clients are about to stop for a move to another site. Their first commits there would wait for this one. */
+const wouldDelayMove = (round: PrimaryRound, site: Site, { flushLsn }: WalSender): boolean => {
+  const { move, others = [] } = round.ring ?? {};
+  const target = others.find(({ address }) => address === move?.to);
+  return (
+    target !== undefined &&
+    target !== site &&
+    target.note?.checkpointFor === move?.id &&
+    !keepsUp(round.memory.history, flushLsn, round.nowMs)
+  );
+};
+
 /** undefined: the site has no standby that the primary can rely on. */
-function reliableSender(round: KeeperRound, site: Site, data: Data): WalSender | undefined {
+function reliableSender(round: PrimaryRound, site: Site, data: Data): WalSender | undefined {
   const [maxLagBytes, { wal }] = [allowedLagOf(round, site), data];
   if (hasImpostor(round, site, data)) return undefined;
   const [sender, second] = sendersOf(round, site, latestTimeline(wal).timeline);
@@ -170,10 +199,11 @@ function reliableSender(round: KeeperRound, site: Site, data: Data): WalSender |
     maxLagBytes === null
       ? round.server?.session?.isCommitSafe === true
       : wal.end - sender.flushLsn <= maxLagBytes;
-  return isUsable ? sender : undefined;
+  const isSlow = isHoldingCommits(round, site, sender) || wouldDelayMove(round, site, sender);
+  return isUsable && (!isSlow || isNeededCopy(round, site)) ? sender : undefined;
 }
 
-function needsMark(round: KeeperRound, ring: RingRecord, site: Site, data: Data): boolean {
+function needsMark(round: PrimaryRound, ring: RingRecord, site: Site, data: Data): boolean {
   const { address } = site;
   const sender = reliableSender(round, site, data);
   // With `nearby`, it is enough that commits have waited for one of the current sites.
@@ -189,11 +219,11 @@ function needsMark(round: KeeperRound, ring: RingRecord, site: Site, data: Data)
   return sender === undefined && !isWorthWaitingFor(round, site);
 }
 
-const mayHaveMissedCommits = (round: KeeperRound, site: Site, data: Data): boolean =>
+const mayHaveMissedCommits = (round: PrimaryRound, site: Site, data: Data): boolean =>
   allowedLagOf(round, site) === null && isPassedOver(round, site, data);
 
 /** Commits may succeed without the site. */
-function isPassedOver(round: KeeperRound, site: Site, data: Data): boolean {
+function isPassedOver(round: PrimaryRound, site: Site, data: Data): boolean {
   const [{ server, memory }, { wal, written }] = [round, data];
   const session = server?.session ?? null;
   if (session === null && memory.running.main !== undefined) return false;
@@ -204,36 +234,37 @@ function isPassedOver(round: KeeperRound, site: Site, data: Data): boolean {
   );
 }
 
-function isWorthWaitingFor(round: KeeperRound, site: Site): boolean {
-  const [{ server }, { address, isAlive, isRemoved, note }] = [round, site];
+function isWorthWaitingFor(round: PrimaryRound, site: Site): boolean {
+  const [{ server }, { address, isPresent, isRemoved, note }] = [round, site];
   if (allowedLagOf(round, site) === null && !canReleaseCommits(round)) return true;
   if (isRemoved || note?.isLeaving === true) return false;
-  if (isBetterOff(round, site)) return true;
+  if (isBetterOff(round, site) || isNeededCopy(round, site)) return true;
   if (server?.session === null)
     return !isLockedOut(round) || (hasAllCommits(round, address) && note?.isStreaming === true);
-  return isAlive && lastedMs(round, 'primary') < CONNECT_MS;
+  return isPresent && round.nowMs - (round.state.openedMs ?? round.nowMs) < CONNECT_MS;
 }
 
 /** The mark would bar a site that can commit, and has every acknowledged commit. */
-const isBetterOff = (round: KeeperRound, { isAlive, note }: Site): boolean =>
-  isAlive && note?.hasFullVolume !== true && areWritesFailing(round);
+const isBetterOff = (round: PrimaryRound, { isPresent, note }: Site): boolean =>
+  isPresent && note?.hasFullVolume !== true && areWritesFailing(round);
 
 /** A server that does not answer at all commits nothing, and its standby is then needed most. */
-const isLockedOut = ({ server }: KeeperRound): boolean =>
+const isLockedOut = ({ server }: PrimaryRound): boolean =>
   server?.login?.kind === 'refused' && server.login.forMs >= BLIND_MS;
 
-/** The mark is cleared at half of the limit, so that a lag near the limit does not change it all the time. */
-const nearBytes = (maxLagBytes: number | null): number =>
-  maxLagBytes === null ? NEAR_BYTES : maxLagBytes / 2;
+/** A limit in bytes is halved, so that a lag near the limit does not change the mark all the time. */
+function isNear(round: PrimaryRound, site: Site, { wal }: Data, sender?: WalSender): boolean {
+  const maxLagBytes = allowedLagOf(round, site);
+  return maxLagBytes === null
+    ? isFastEnough(round, site, sender) || isNeededCopy(round, site)
+    : wal.end - (sender?.flushLsn ?? 0) <= maxLagBytes / 2;
+}
 
-function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
-  const [{ nowMs }, maxLagBytes] = [round, allowedLagOf(round, site)];
-  const { address } = site;
+function hasJoined(round: PrimaryRound, site: Site, data: Data): boolean {
+  const [{ nowMs }, { address }] = [round, site];
   const sender = reliableSender(round, site, data);
   const before = standbyAt(round, address);
-  const isJoining =
-    sender !== undefined &&
-    (before.isJoining || data.wal.end - sender.flushLsn <= nearBytes(maxLagBytes));
+  const isJoining = (isNear(round, site, data, sender) || before.isJoining) && sender !== undefined;
   const enforcedSinceMs =
     isJoining && before.isJoining && isEnforced(round, site, sender, data)
       ? (before.enforcedSinceMs ?? nowMs)
@@ -258,7 +289,7 @@ const hasReplayed = (sender: WalSender | undefined, lsn: number | null): boolean
   sender !== undefined && lsn !== null && Math.min(sender.flushLsn, sender.replayLsn) >= lsn;
 
 function isEnforced(
-  round: KeeperRound,
+  round: PrimaryRound,
   site: Site,
   { isAwaited }: WalSender,
   { written }: Data,
@@ -270,21 +301,9 @@ function isEnforced(
   );
 }
 
-/** With `nearby`: how much WAL a connected standby has to confirm before commits that now wait for it can succeed. */
-export function catchUpBytes(round: KeeperRound): number {
-  const { ring, data } = round;
-  if (ring === null || 'fault' in data || round.server?.role !== 'primary') return 0;
-  const lacks = ring.others.flatMap((site) =>
-    sendersOf(round, site, latestTimeline(data.wal).timeline).map(
-      ({ flushLsn }) => (standbyAt(round, site.address).awaited?.fromLsn ?? 0) - flushLsn,
-    ),
-  );
-  return Math.max(0, ...lacks);
-}
-
 /** For status. */
 export function replicasOf(
-  round: KeeperRound,
+  round: PrimaryRound,
   ring: RingRecord,
   { wal }: Data,
 ): KeeperReport['replicas'] {

@@ -14,8 +14,8 @@ export interface Site {
   readonly isBehind: boolean;
   /** It is in the same location as this site. */
   readonly isNeighbour?: boolean;
-  /** Its daemon has acknowledged the running lease, or its keeper reports. */
-  readonly isAlive: boolean;
+  /** Messages of its daemon arrive here. */
+  readonly isPresent: boolean;
   /** Its daemon answers, and its keeper writes notes or is about to. */
   readonly isNoteExpected: boolean;
   readonly isRemoved: boolean;
@@ -59,7 +59,9 @@ export function ringRecordOf(
       slot: slotName(address),
       isBehind,
       isNeighbour: areNeighbours(copies.sites[index], own),
-      isAlive: isAnswering || (note !== undefined && !isOverdue),
+      // The daemon of an earlier release keeps running for a while during an upgrade.
+      isPresent:
+        view.sites[index]?.isPresent ?? (isAnswering || (note !== undefined && !isOverdue)),
       isNoteExpected: view.sites[index]?.isNoteExpected === true,
       isRemoved,
       isTooOld,

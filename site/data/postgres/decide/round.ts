@@ -1,9 +1,19 @@
 /** One step of a keeper while it is being decided. */
+import { spanText } from '../../../../core/base/span.ts';
 import type { DatabaseTrouble } from '../../../../core/ring/report/database-troubles.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import { actionTable, type KeeperAction } from './actions.ts';
 import type { KeeperFacts } from './facts.ts';
-import { unmarked, type Condition, type KeeperMemory, type StandbyMemory } from './memory.ts';
+import {
+  unmarked,
+  type CandidateState,
+  type Conditions,
+  type KeeperMemory,
+  type PrimaryState,
+  type RoleState,
+  type StandbyMemory,
+  type StandbyState,
+} from './memory.ts';
 import type { RingRecord } from './ring-record.ts';
 
 export interface KeeperFinding {
@@ -12,10 +22,12 @@ export interface KeeperFinding {
   readonly next?: string;
 }
 
-export interface KeeperRound extends KeeperFacts {
+export interface KeeperRound<State extends RoleState = RoleState> extends KeeperFacts {
   /** A copy, which the step changes. */
   readonly memory: KeeperMemory;
-  readonly sinceBeforeMs: KeeperMemory['sinceMs'];
+  /** That of `memory`. */
+  readonly state: State;
+  readonly sinceBefore: KeeperMemory['since'];
   readonly actions: KeeperAction[];
   /** What keeps this site from being ready, and what does not. */
   readonly obstacles: KeeperFinding[];
@@ -25,6 +37,20 @@ export interface KeeperRound extends KeeperFacts {
   /** The move or the restart for which the poolers are to hold their clients. */
   holdFor: string | null;
 }
+
+export type PrimaryRound = KeeperRound<PrimaryState>;
+export type CandidateRound = KeeperRound<CandidateState>;
+export type HolderRound = KeeperRound<PrimaryState | CandidateState>;
+export type FollowerRound = KeeperRound<StandbyState | CandidateState>;
+
+export const isPrimary = (round: KeeperRound): round is PrimaryRound =>
+  round.state.role === 'primary';
+export const isCandidate = (round: KeeperRound): round is CandidateRound =>
+  round.state.role === 'candidate';
+export const isHolder = (round: KeeperRound): round is HolderRound =>
+  round.state.role !== 'standby';
+export const isFollower = (round: KeeperRound): round is FollowerRound =>
+  round.state.role !== 'primary';
 
 /** False: its lane is busy, or it has been done or has failed a moment ago. `pauseMs`: until it may be repeated. */
 export function begin(
@@ -47,26 +73,51 @@ export const changeRecord = (
   wanted: WantedCopy,
 ): boolean => token !== null && begin(round, { kind: 'change-record', wanted, token });
 
+type ConditionIn<State extends RoleState> =
+  | Conditions['any']
+  | ([State] extends [PrimaryState] ? Conditions['primary'] : never)
+  | ([State] extends [StandbyState | CandidateState] ? Conditions['follower'] : never);
+
 /** Call it while the condition holds. Returns for how long every step has done so. */
-export function lastedMs(
-  { memory, sinceBeforeMs, nowMs }: KeeperRound,
-  condition: Condition,
+export function lastedMs<State extends RoleState>(
+  { memory, sinceBefore, nowMs }: KeeperRound<State>,
+  condition: ConditionIn<State>,
+  leftBytes = 0,
 ): number {
-  const sinceMs = sinceBeforeMs[condition] ?? nowMs;
-  memory.sinceMs[condition] = sinceMs;
-  return nowMs - sinceMs;
+  const name: Conditions[keyof Conditions] = condition;
+  const since = sinceBefore[name] ?? { atMs: nowMs, leftBytes };
+  memory.since[name] = since;
+  return nowMs - since.atMs;
 }
 
-export const standbyAt = ({ memory }: KeeperRound, address: string): StandbyMemory =>
-  memory.standbys[address] ?? unmarked;
+const MEASURED_MS_MIN = 2000;
+
+/** Call it while something waits for `leftBytes` of WAL. Returns the end of a sentence that says when that wait ends at its present pace. */
+export function timeLeftText<State extends RoleState>(
+  round: KeeperRound<State>,
+  condition: ConditionIn<State>,
+  leftBytes: number,
+): string {
+  const forMs = lastedMs(round, condition, leftBytes);
+  const name: Conditions[keyof Conditions] = condition;
+  const doneBytes = (round.memory.since[name]?.leftBytes ?? 0) - leftBytes;
+  if (forMs < MEASURED_MS_MIN) return '';
+  if (doneBytes > 0) return `, which takes about ${spanText((leftBytes * forMs) / doneBytes)}`;
+  // The estimate begins again when the backlog has stopped growing.
+  if (doneBytes < 0) round.memory.since[name] = { atMs: round.nowMs - MEASURED_MS_MIN, leftBytes };
+  return ', and is not catching up';
+}
+
+export const standbyAt = ({ state }: HolderRound, address: string): StandbyMemory =>
+  state.standbys[address] ?? unmarked;
 
 export function noteStandby(
-  round: KeeperRound,
+  round: HolderRound,
   address: string,
   part: Partial<StandbyMemory>,
 ): void {
-  round.memory.standbys = {
-    ...round.memory.standbys,
+  round.state.standbys = {
+    ...round.state.standbys,
     [address]: { ...standbyAt(round, address), ...part },
   };
 }

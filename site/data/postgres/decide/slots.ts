@@ -5,7 +5,7 @@ import type { Data, Inspection, KeeperFacts, Slot } from './facts.ts';
 import { isOwnSlot } from './names.ts';
 import { optionsIn, SLOTS } from './options.ts';
 import type { Site } from './ring-record.ts';
-import { begin, type KeeperRound } from './round.ts';
+import { begin, type KeeperRound, type PrimaryRound } from './round.ts';
 import { latestTimeline, lsnText } from './wal.ts';
 
 /** An unused slot also keeps dead rows from being removed. A standby creates its slot again before it connects. */
@@ -38,11 +38,11 @@ export const failoverSlotsOf = ({ inspection, server }: KeeperFacts): string[] =
 export const unsyncedSlots = (round: KeeperRound, { note }: Site): readonly string[] =>
   failoverSlotsOf(round).filter((name) => note?.failoverSlots.includes(name) !== true);
 
-export function keepSlotsOfPrimary(round: KeeperRound): void {
-  const { inspection, memory, setup, ring, warnings } = round;
+export function keepSlotsOfPrimary(round: PrimaryRound): void {
+  const { inspection, state, setup, ring, warnings } = round;
   if (inspection === null || !round.server?.session) return;
   const { slots } = inspection;
-  const needed = (memory.waiting?.slots ?? '').split(',').filter(Boolean);
+  const needed = (state.waiting?.slots ?? '').split(',').filter(Boolean);
   const missing = needed.find((name) => !slots.some((one) => one.name === name));
   const surplus = slots.find(
     ({ name, keptBytes, idleMs }) =>

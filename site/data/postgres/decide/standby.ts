@@ -12,9 +12,10 @@ import {
   NEAR_BYTES,
   replayLagOf,
   startStandby,
-  type KeeperRound,
+  type FollowerRound,
 } from './round.ts';
 import { keepSlotsOfStandby } from './slots.ts';
+import { delayMs } from './wal-history.ts';
 import { divergence, isSameTimeline, latestTimeline } from './wal.ts';
 
 /** Commits at a new primary wait for this standby, so it asks without a pause for this long. */
@@ -23,7 +24,7 @@ const ASK_EVERY_MS = { eager: 40, calm: 1000 } as const;
 /** WAL from the archive is fetched only this far ahead of the replay. */
 const FETCH_AHEAD_BYTES = 256 << 20;
 
-export function keepStandby(round: KeeperRound, data: Data): void {
+export function keepStandby(round: FollowerRound, data: Data): void {
   const { server, ring, memory } = round;
   if (memory.running.main !== undefined) return;
   if (server === null) return isResting(round, data) ? undefined : startStandby(round);
@@ -34,28 +35,28 @@ export function keepStandby(round: KeeperRound, data: Data): void {
 }
 
 function followHolder(
-  round: KeeperRound,
+  round: FollowerRound,
   ring: RingRecord,
   holder: Site,
   { server, data }: { readonly server: RunningServer; readonly data: Data },
 ): void {
-  const { memory } = round;
+  const { memory, state } = round;
   if (isWithFormerHolder(round, ring, server))
     return void begin(round, { kind: 'follow', following: null });
   // A receiver whose WAL is gone seems to stream for a moment in each attempt, so only the primary can show that the need has ended.
-  if (!isFollowing(round, ring, server) || memory.repair?.need) {
+  if (!isFollowing(round, ring, server) || state.repair?.need) {
     const upstream = seekPrimary(round, ring, holder);
     return upstream === null ? undefined : join(round, ring, data, upstream);
   }
-  [memory.followProblem, memory.repair] = [null, null];
+  [state.followProblem, state.repair] = [null, null];
   memory.failures = { ...memory.failures, 'ask-primary': undefined };
-  if (data.wal.end >= (memory.leader?.lsn ?? Infinity)) memory.isUnproven = false;
+  if (data.wal.end >= (state.leader?.lsn ?? Infinity)) memory.isUnproven = false;
   keepSlotsOfStandby(round, holder);
 }
 
 /** With `nearby`, a lost location that returns could still send WAL that the next primary lacks, and this site would need a rewind. */
 const isWithFormerHolder = (
-  { setup, memory: { leader } }: KeeperRound,
+  { setup, state: { leader } }: FollowerRound,
   { self, holder, move }: RingRecord,
   { following }: RunningServer,
 ): boolean =>
@@ -67,7 +68,7 @@ const isWithFormerHolder = (
   following?.name === standbyName(self, leader.timeline);
 
 /** After an interrupted rewind or copy, only a new copy helps. */
-export function replaceUnusableData(round: KeeperRound, { fault }: DataFault): void {
+export function replaceUnusableData(round: FollowerRound, { fault }: DataFault): void {
   const { ring, memory, intent } = round;
   if (fault !== 'half-rewound' || intent !== 'standby' || memory.running.main !== undefined) return;
   if (ring === null || ring.holder === null || ring.holder === ring.self) return;
@@ -86,7 +87,7 @@ export function isResting({ ring, inspection }: KeeperFacts, { isCleanPrimary }:
 
 /** A standby passes on to the next timeline of its primary automatically, but must then connect again under another name. */
 function isFollowing(
-  { memory: { leader }, data }: KeeperRound,
+  { state: { leader }, data }: FollowerRound,
   { holder, self }: RingRecord,
   { isStreaming, following }: RunningServer,
 ): boolean {
@@ -99,17 +100,24 @@ function isFollowing(
   );
 }
 
-export function servesReads(round: KeeperRound): boolean {
+const [STALE_MS, RECORD_BYTES] = [10_000, 64 << 10];
+
+export function servesReads(round: FollowerRound): boolean {
   const { ring, server, setup } = round;
   if (ring === null || server?.isOpen !== true || !isFollowing(round, ring, server)) return false;
   if (server.login !== null || round.obstacles.some(({ code }) => code === 'database-stalled'))
     return false;
-  return (replayLagOf(round) ?? Infinity) <= Math.max(NEAR_BYTES, setup.maxLagBytes ?? 0);
+  const lagBytes = replayLagOf(round) ?? Infinity;
+  // The primary may leave the last record incomplete for a while, which is no lag.
+  const isStale =
+    (server.session?.isReplayHeld === true || lagBytes > RECORD_BYTES) &&
+    delayMs(round.memory.history, server.session?.recordLsn ?? 0, round.nowMs) > STALE_MS;
+  return !isStale && lagBytes <= Math.max(NEAR_BYTES, setup.maxLagBytes ?? 0);
 }
 
 /** Asks the primary at the holder again and again. Returns its answer in the step in which that arrives. */
 function seekPrimary(
-  round: KeeperRound,
+  round: FollowerRound,
   ring: RingRecord,
   { address, note }: Site,
 ): Upstream | null {
@@ -136,18 +144,18 @@ function seekPrimary(
   return null;
 }
 
-function join(round: KeeperRound, ring: RingRecord, data: Data, upstream: Upstream): void {
-  const { memory } = round;
+function join(round: FollowerRound, ring: RingRecord, data: Data, upstream: Upstream): void {
+  const { state } = round;
   // The primary has continued since it answered.
   const growing = { ...upstream.wal, end: Infinity };
   const fork = divergence(data.wal, growing);
   const refusal = refusalToJoin(ring, data, growing, fork);
   if (refusal !== null) {
-    [memory.followProblem, memory.repair] = [refusal, null];
+    [state.followProblem, state.repair] = [refusal, null];
     return;
   }
-  if (fork === null && data.wal.end >= upstream.oldestLsn) memory.repair = null;
-  memory.followProblem = fork !== null || memory.repair ? { kind: 'diverged', why: '' } : null;
+  if (fork === null && data.wal.end >= upstream.oldestLsn) state.repair = null;
+  state.followProblem = fork !== null || state.repair ? { kind: 'diverged', why: '' } : null;
   if (!hasKeptUnarchivedWal(round, ring, upstream, fork?.lsn ?? data.wal.end)) return;
   if (copyIfNeeded(round, ring, upstream)) return;
   if (fork === null) follow(round, ring, data, upstream);
@@ -161,19 +169,19 @@ const isAtOtherHost = (present: Following | null, wanted: Following): boolean =>
   present?.name === wanted.name && present.host !== wanted.host;
 
 function follow(
-  round: KeeperRound,
+  round: FollowerRound,
   { self, holder }: RingRecord,
   { wal, targetTimelines }: Data,
   { host, oldestLsn, wal: theirs }: Upstream,
 ): void {
-  const { memory, server } = round;
+  const { state, server } = round;
   if (server === null || holder === null) return;
   const { timeline } = latestTimeline(theirs);
   const following = { host, name: standbyName(self, timeline) };
-  if (memory.leader?.site !== holder.address || memory.leader.timeline !== timeline) {
+  if (state.leader?.site !== holder.address || state.leader.timeline !== timeline) {
     if (isAtOtherHost(server.following, following))
       return void begin(round, { kind: 'follow', following });
-    memory.leader = { site: holder.address, timeline, lsn: theirs.end };
+    state.leader = { site: holder.address, timeline, lsn: theirs.end };
   }
   if (server.following?.name !== following.name) {
     // A standby cannot leave the timeline that it heads for, except for a later part of it. A start forgets that target.

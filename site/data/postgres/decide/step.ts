@@ -6,31 +6,47 @@ import type { KeeperNote } from '../documents/notes.ts';
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperAction } from './actions.ts';
 import { archiveKeptFiles } from './archive.ts';
-import { databaseFactsOf, knownReplicas, lagAndLossOf, noteOf, takeoverMsOf } from './describe.ts';
+import { watchCommits } from './commit-wait.ts';
+import { noteOf } from './describe.ts';
 import type { Data, KeeperFacts, RunningServer } from './facts.ts';
 import {
   failureOfServer,
   findTroubles,
   findTroublesOfPrimary,
   findTroublesOfStandby,
-  outageOfPrimary,
 } from './health.ts';
 import { findHostTroubles, objectionToHost } from './host.ts';
 import { objectionToData } from './judge-data.ts';
-import { unmarked, type KeeperMemory } from './memory.ts';
+import { isPromoting, nextState, unmarked, type KeeperMemory } from './memory.ts';
+import { isAsynchronous } from './nearby.ts';
 import { obeyOrders } from './orders.ts';
+import { outageOfPrimary, type Outage } from './outage.ts';
 import { forgetOldFailures, noteOutcome } from './outcomes.ts';
-import { pendingClients } from './poolers.ts';
-import { prepareMove } from './preparation.ts';
+import { sendersForShutdown, type AwaitedSenders } from './preparation.ts';
 import { keepPrimary } from './primary.ts';
 import { failureOfProgress } from './progress.ts';
 import { becomePrimary } from './promotion.ts';
-import type { RingRecord } from './ring-record.ts';
-import { lastedMs, noteStandby, standbyAt, type KeeperFinding, type KeeperRound } from './round.ts';
 import { noteRepair } from './repair.ts';
+import { reportOf } from './report.ts';
+import type { RingRecord } from './ring-record.ts';
+import {
+  isCandidate,
+  isFollower,
+  isHolder,
+  isPrimary,
+  lastedMs,
+  noteStandby,
+  standbyAt,
+  type FollowerRound,
+  type HolderRound,
+  type KeeperFinding,
+  type KeeperRound,
+} from './round.ts';
 import { keepDeclaredSlots } from './slots.ts';
+import { minCopiesOf } from './slow-standbys.ts';
+import { keepStandby, replaceUnusableData } from './standby.ts';
 import { stoppedNote, stoppedReport } from './stopped-keeper.ts';
-import { keepStandby, replaceUnusableData, servesReads } from './standby.ts';
+import { nextHistory, stillMs } from './wal-history.ts';
 import {
   fetchLaterWal,
   helpOtherSites,
@@ -47,6 +63,11 @@ export interface KeeperStep {
   readonly note: KeeperNote;
   /** For the agent: the role that the server has reached; null: it is on its way. */
   readonly role: 'standby' | 'primary' | null;
+  /** `stalled`: a clean shutdown would hang too. */
+  readonly condition: 'standby' | 'primary' | 'changing' | 'stalled' | 'failed';
+  /** The keeper could be replaced or paused now without losing any work. */
+  readonly isIdle: boolean;
+  readonly awaitedSenders: AwaitedSenders | null;
   /** Why it must not be promoted although the site has the ticket. */
   readonly refusal: string | null;
   readonly pauseMs: number;
@@ -58,16 +79,7 @@ const PAUSE_MS = { eager: 40, busy: 500, idle: 2000 } as const;
 const UNGRANTED_MS = { denied: 3000, silent: 20_000 } as const;
 
 export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): KeeperStep {
-  const round: KeeperRound = {
-    memory: { ...before, sinceMs: {}, walRequest: null },
-    sinceBeforeMs: before.sinceMs,
-    actions: [],
-    obstacles: [],
-    warnings: [],
-    isEager: false,
-    holdFor: null,
-    ...facts,
-  };
+  const round = beginRound(before, facts);
   const { memory } = round;
   remember(round);
   const verdict = verdictOn(round);
@@ -78,21 +90,43 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   obeyOrders(round);
   helpOtherSites(round, objection);
   if (round.intent === 'stopped') return stoppedStep(round);
-  const stall = keepServer(round, verdict);
+  const outage = keepServer(round, verdict);
   keepDeclaredSlots(round);
   findTroubles(round);
   findHostTroubles(round);
-  const report = reportOf(round, isFinal ? refusal : null, stall);
-  if (isFinal) report.summary.wouldDecline = true;
+  const report = reportOf(round, verdict, outage);
+  const role = reachedRole(round);
   return {
     memory,
     actions: round.actions,
     report,
     note: noteOf(round),
-    role: reachedRole(round),
+    role,
+    condition: conditionOf(round, role),
+    isIdle: role !== null && hasNothingToDo(round),
     holdFor: round.holdFor,
+    awaitedSenders: sendersForShutdown(round),
     refusal,
-    pauseMs: PAUSE_MS[paceOf(round, before)],
+    pauseMs: PAUSE_MS[paceOf(round)],
+  };
+}
+
+function beginRound(before: Readonly<KeeperMemory>, facts: KeeperFacts): KeeperRound {
+  const state = nextState(before, facts);
+  const history = nextHistory(before.history, facts);
+  // A second copy of every commit rules out asynchronous replication.
+  const isOverruled = isAsynchronous(facts.setup) && minCopiesOf(facts) > 1;
+  return {
+    ...facts,
+    ...(isOverruled && { setup: { ...facts.setup, maxLagBytes: null } }),
+    memory: { ...before, state, history, since: {} },
+    state,
+    sinceBefore: before.since,
+    actions: [],
+    obstacles: [],
+    warnings: [],
+    isEager: false,
+    holdFor: null,
   };
 }
 
@@ -102,10 +136,30 @@ const stoppedStep = (round: KeeperRound): KeeperStep => ({
   report: stoppedReport(round),
   note: stoppedNote(round),
   role: 'standby',
+  condition: conditionOf(round, 'standby'),
+  isIdle: hasNothingToDo(round),
   holdFor: null,
+  awaitedSenders: null,
   refusal: null,
   pauseMs: PAUSE_MS.idle,
 });
+
+const hasNothingToDo = ({ memory, state }: KeeperRound): boolean =>
+  memory.order === null &&
+  state.role !== 'candidate' &&
+  !Object.values(memory.running).some(Boolean);
+
+function conditionOf(round: KeeperRound, role: KeeperStep['role']): KeeperStep['condition'] {
+  const { memory, obstacles, diskSilentMs, volumeFaults = [], server, intent } = round;
+  if (memory.failure !== null) return 'failed';
+  const isStalled =
+    intent !== 'stopped' &&
+    obstacles.some(({ code }) => code === 'database-stalled') &&
+    (diskSilentMs > 0 ||
+      volumeFaults.some(({ kind }) => kind === 'stalled') ||
+      server?.login?.kind === 'silent');
+  return isStalled ? 'stalled' : (role ?? 'changing');
+}
 
 /** The end of the WAL of a standby that streams must be that of a whole record if a decision depends on it. */
 export const needsExactWal = ({
@@ -118,23 +172,22 @@ export const needsExactWal = ({
   outcomes.some(({ upstream }) => upstream !== undefined);
 
 /** The end of an action ends the pause, and frequent steps would only take the processor from that action. */
-function paceOf(round: KeeperRound, before: Readonly<KeeperMemory>): keyof typeof PAUSE_MS {
+function paceOf(round: KeeperRound): keyof typeof PAUSE_MS {
   if (round.isEager) return round.memory.running.main === undefined ? 'eager' : 'busy';
-  return isIdle(round, before) ? 'idle' : 'busy';
+  return isQuiet(round) ? 'idle' : 'busy';
 }
 
 /** Clients that have written lately are likely to write again, and would wait for a lost standby. */
 const QUIET_MS = 10_000;
 
 /** News of the ring and of the other keepers ends any pause. */
-function isIdle(round: KeeperRound, before: Readonly<KeeperMemory>): boolean {
-  const { server, memory, ring } = round;
+function isQuiet({ server, memory, state, ring, nowMs }: KeeperRound): boolean {
   if (ring?.move || memory.order !== null) return false;
-  if (server?.role !== 'primary') return server?.isStreaming !== false;
+  if (state.role !== 'primary') return server?.isStreaming !== false;
   return (
-    memory.confirmedLsn === before.confirmedLsn &&
-    server.session?.hasWaiters === false &&
-    lastedMs(round, 'quiet') >= QUIET_MS
+    Boolean(server?.session) &&
+    state.oldestCommit === null &&
+    stillMs(memory.history, nowMs) >= QUIET_MS
   );
 }
 
@@ -142,18 +195,17 @@ function remember(round: KeeperRound): void {
   const { outcomes, ring, server, data, memory } = round;
   for (const outcome of outcomes) {
     noteOutcome(round, outcome);
-    noteRepair(round, outcome);
+    if (isFollower(round)) noteRepair(round, outcome);
   }
   forgetOldFailures(round);
-  if (ring !== null) followRing(round, ring);
+  if (ring !== null && isHolder(round)) distrustClearedMarks(round, ring);
   if (server !== null) noteServer(round, server);
   if (server === null && 'wal' in data) memory.hasStoppedCleanly ||= data.isCleanPrimary;
+  if (isPrimary(round) && 'wal' in data) watchCommits(round, data);
 }
 
-function followRing(round: KeeperRound, { token, others }: RingRecord): void {
-  const { memory } = round;
-  if (token !== null && token !== memory.token)
-    [memory.token, memory.promotion, memory.standbys] = [token, null, {}];
+/** Someone else has cleared a mark, but commits have not waited for that site. */
+function distrustClearedMarks(round: HolderRound, { others }: RingRecord): void {
   for (const { address, isBehind } of others)
     if (!isBehind && standbyAt(round, address).isMarked)
       noteStandby(round, address, { ...unmarked, isTainted: true });
@@ -163,8 +215,7 @@ function noteServer({ memory }: KeeperRound, { role, isStreaming }: RunningServe
   if (role === 'primary' || isStreaming) memory.hasStoppedCleanly = false;
   if (memory.running.main === undefined) memory.expectsServer = true;
   if (role !== 'primary') return;
-  [memory.isUnproven, memory.promotion, memory.followProblem] = [false, null, null];
-  memory.repair = null;
+  memory.isUnproven = false;
   memory.failures = { ...memory.failures, 'ask-primary': undefined };
 }
 
@@ -179,66 +230,64 @@ interface Verdict {
 }
 
 function verdictOn(round: KeeperRound): Verdict {
-  const { ring, server, memory } = round;
   const found =
-    memory.running.main?.kind === 'rewind'
+    round.memory.running.main?.kind === 'rewind'
       ? null
       : (objectionToData(round) ?? objectionToHost(round));
+  if (!isFollower(round))
+    return { objection: found, isFinal: found !== null, refusal: null, source: undefined };
   const source = walSourceFor(round, found);
   const objection = withTransfer(round, found, source);
-  const isHolder = (ring?.token ?? null) !== null;
+  const isGranted = (round.ring?.token ?? null) !== null;
   return {
     objection,
-    isFinal: objection !== null && !(isHolder && isCatchingUp(round, source)),
-    refusal: isHolder && server?.role !== 'primary' ? (objection?.message ?? null) : null,
+    isFinal: objection !== null && !(isGranted && isCatchingUp(round, source)),
+    refusal: isGranted ? (objection?.message ?? null) : null,
     source,
   };
 }
 
 /** Returns why the server could not commit, which matters only if the cluster takes it for the primary. */
-function keepServer(round: KeeperRound, verdict: Verdict): string | null {
+function keepServer(round: KeeperRound, verdict: Verdict): Outage | null {
   const { objection, isFinal, source } = verdict;
   const { memory, intent, data, server } = round;
-  const isPromoting =
-    intent === 'promote' || (intent === 'primary' && memory.order?.hasStopped === true);
+  const isWanted = isPromoting(intent, memory.order);
   memory.failure ??=
-    failureOfServer(round, isPromoting) ??
-    (isPromoting ? failureOfPromotion(round, isFinal ? objection : null) : null) ??
-    failureOfProgress(round, isPromoting);
-  if (memory.failure !== null) return memory.failure;
+    failureOfServer(round, isWanted) ??
+    (isWanted ? failureOfPromotion(round, isFinal ? objection : null) : null) ??
+    failureOfProgress(round, isWanted);
+  if (memory.failure !== null) return { why: memory.failure };
   if ('fault' in data) {
-    replaceUnusableData(round, data);
-    return data.detail;
+    if (isFollower(round)) replaceUnusableData(round, data);
+    return { why: data.detail };
   }
   archiveKeptFiles(round);
-  if (server?.role === 'primary') {
+  if (isPrimary(round) && server !== null) {
     if (server.isOpen) keepPrimary(round, data, objection === null);
-    else round.isEager = isPromoting;
+    else round.isEager = isWanted;
     findTroublesOfPrimary(round);
-    return outageOfPrimary(round, server, data);
+    return outageOfPrimary(round, server, data, objection === null);
   }
-  if (source !== undefined) fetchLaterWal(round, data, source);
-  keepOtherServer(round, data, isPromoting, objection);
-  return 'the server is restarting';
+  if (isFollower(round)) keepOtherServer(round, data, objection, source);
+  return { why: 'the server is restarting' };
 }
 
 function keepOtherServer(
-  round: KeeperRound,
+  round: FollowerRound,
   data: Data,
-  isPromoting: boolean,
   objection: KeeperFinding | null,
+  source: WalSource | undefined,
 ): void {
   const { ring, server, inspection, memory } = round;
+  if (source !== undefined) fetchLaterWal(round, data, source);
   const configError = inspection?.configError ?? null;
   // A direct start can be tried only once, so it must not fail because of a typing error.
   if (server === null && memory.running.main === undefined && configError !== null) {
     memory.failure = `the server does not start: ${configError}`;
     return;
   }
-  if (isPromoting && objection === null)
+  if (isCandidate(round) && objection === null)
     return ring !== null && ring.token !== null ? becomePrimary(round, ring, data) : undefined;
-  // The other sites show their WAL only as long as the question stands.
-  if (!isPromoting) memory.promotion = null;
   if (objection?.code === 'data-foreign') return;
   keepStandby(round, data);
   findTroublesOfStandby(round, data);
@@ -263,40 +312,4 @@ function reachedRole({ server, memory, ring }: KeeperRound): KeeperStep['role'] 
   return server.isOpen || (server.role === 'standby' && (ring?.token ?? null) !== null)
     ? server.role
     : null;
-}
-
-const TEXT_MAX = 900;
-export const bounded = (findings: readonly KeeperFinding[]): KeeperFinding[] =>
-  findings.slice(0, 12).map((one) => ({ ...one, message: one.message.slice(0, TEXT_MAX) }));
-
-function reportOf(round: KeeperRound, refusal: string | null, stall: string | null): KeeperReport {
-  const { setup, obstacles, warnings, intent } = round;
-  const preparation = prepareMove(round);
-  const isStalled = stall !== null && intent === 'primary';
-  if (isStalled)
-    obstacles.push({ code: 'database-stalled', message: `the database cannot commit: ${stall}` });
-  const outage =
-    refusal === null
-      ? isStalled
-        ? `cannot commit: ${stall}`
-        : null
-      : `is not promoted: ${refusal.replace(/;.*/, '')}`;
-  return {
-    resource: setup.resource,
-    summary: {
-      database: databaseFactsOf(round),
-      takeoverMs: takeoverMsOf(round),
-      ...lagAndLossOf(round),
-      ...pendingClients(round),
-      ...(refusal === null ? {} : { declines: true }),
-      ...(preparation === undefined
-        ? {}
-        : { preparation: { ...preparation, text: preparation.text.slice(0, TEXT_MAX) } }),
-    },
-    ...(outage === null ? {} : { outage: outage.slice(0, TEXT_MAX) }),
-    ...(servesReads(round) && { servesReads: true }),
-    obstacles: bounded(obstacles),
-    warnings: bounded(warnings),
-    replicas: knownReplicas(round),
-  };
 }

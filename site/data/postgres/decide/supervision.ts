@@ -4,6 +4,8 @@ export const SUPERVISE_EVERY_MS = 1000;
 /** A keeper renews its state this often, at the end of a step. */
 export const HEARTBEAT_MS = 5000;
 const HUNG_MS = 20_000;
+/** The keeper bounds its own work by progress. An action of the agent fails if the keeper itself makes none for this long. */
+export const SILENT_MS = 50_000;
 /** A rewind, a copy or a scan of the WAL moves far more within `HUNG_MS`. The keeper's talk with the daemon moves far less. */
 const PROGRESS_BYTES = 1 << 20;
 /** A keeper that has worked for this long ends a series of restarts. */

@@ -1,6 +1,6 @@
 /** Decides what a volume that is full, unwritable, missing or stalled means for the primary and for a standby. */
 import type { KeeperFacts, VolumeFault } from './facts.ts';
-import { lastedMs, type KeeperRound } from './round.ts';
+import { lastedMs, type KeeperRound, type PrimaryRound } from './round.ts';
 
 /** A saturated volume is slow, but finishes a write within this time. */
 const LASTING_MS = 10_000;
@@ -55,11 +55,12 @@ export const areWritesFailing = (facts: KeeperFacts): boolean =>
   (facts.writes?.aborted ?? 0) > 0 && blockingFault(facts) !== null;
 
 /** Why clients cannot commit at the primary; null: they can, and any fault is a warning. */
-export function outageOfVolumes(round: KeeperRound): string | null {
+export function outageOfVolumes(round: PrimaryRound): string | null {
   const why = blockingFault(round);
   // The fault may be older than this keeper, and each restart of the keeper would otherwise delay the report again.
-  if (lastedMs(round, 'watching') < LASTING_MS && hasFullVolume(round) && areWritesFailing(round)) {
-    round.memory.sinceMs.full = round.nowMs - LASTING_MS;
+  const isNew = round.nowMs - (round.state.openedMs ?? round.nowMs) < LASTING_MS;
+  if (isNew && hasFullVolume(round) && areWritesFailing(round)) {
+    round.memory.since.full = { atMs: round.nowMs - LASTING_MS, leftBytes: 0 };
     return why;
   }
   if (why !== null && lastedMs(round, 'full') >= LASTING_MS) return why;

@@ -11,13 +11,17 @@ import type { RingRecord, Site } from './ring-record.ts';
 import {
   begin,
   changeRecord,
+  isHolder,
   lastedMs,
   NEAR_BYTES,
   noteStandby,
   startStandby,
+  timeLeftText,
+  type FollowerRound,
   type KeeperFinding,
   type KeeperRound,
 } from './round.ts';
+import { knowsMinCopies } from './slow-standbys.ts';
 import { includes, isLater, latestTimeline } from './wal.ts';
 
 /** A promotion that succeeds needs less time, and its standbys then stream, which is much faster. */
@@ -28,7 +32,8 @@ const CATCH_UP_MS = 5000;
 const APPENDED_KEPT_MS = 10_000;
 
 const STREAMED_BYTES_MIN = 256 << 10;
-const CONNECT_MS = 10_000;
+/** The other server may open at any time, so a part of every period is for another attempt to stream. */
+const STREAM_MS = { attempt: 4000, period: 10_000 } as const;
 export const FETCHING_NAME = 'geobooth_fetching';
 
 export interface WalSource {
@@ -38,11 +43,11 @@ export interface WalSource {
 
 /** The site whose WAL this one needs in order to take over; undefined: there is none. */
 export function walSourceFor(
-  round: KeeperRound,
+  round: FollowerRound,
   objection: KeeperFinding | null,
 ): WalSource | undefined {
-  const { ring, data, server } = round;
-  if (ring === null || 'fault' in data || server?.role === 'primary') return undefined;
+  const { ring, data } = round;
+  if (ring === null || 'fault' in data) return undefined;
   const { self, holder } = ring;
   // WAL that the holder lacks would make this site diverge from the next primary.
   const allowed = holder === null || holder === self ? ring.others : [holder];
@@ -63,20 +68,22 @@ export function walSourceFor(
 
 /** An operator who does not know of the transfer might give up commits that are about to arrive. */
 export function withTransfer(
-  { data, ring, setup }: KeeperRound,
+  round: FollowerRound,
   objection: KeeperFinding | null,
   source: WalSource | undefined,
 ): KeeperFinding | null {
+  const { data, ring, setup } = round;
   if (objection?.code !== 'data-outdated' || source === undefined || 'fault' in data)
     return objection;
-  const left = sizeText(source.wal.end - data.wal.end);
+  const bytes = source.wal.end - data.wal.end;
+  const left = `${sizeText(bytes)} of WAL${timeLeftText(round, 'lagging', bytes)}`;
   const choice =
     ring === null || ring.token === null
       ? ''
       : `; only if that does not advance, accept their loss on ${ring.self.address}: geo postgres primary ${setup.ticket} --restored`;
   return {
     ...objection,
-    message: `the keeper is fetching later commits from ${source.site.address}, and still lacks ${left} of WAL${choice}`,
+    message: `the keeper is fetching later commits from ${source.site.address}, and still lacks ${left}${choice}`,
   };
 }
 
@@ -84,7 +91,7 @@ export function withTransfer(
  * Call it while the holder lacks WAL. True: that is likely to end sooner than a move of the ticket would. With `nearby`, the first commit
  * at any other site would wait for the same WAL to arrive here, so the fetch may last as long as it advances (`progress.ts`).
  */
-export function isCatchingUp(round: KeeperRound, source: WalSource | undefined): boolean {
+export function isCatchingUp(round: FollowerRound, source: WalSource | undefined): boolean {
   const { data, setup } = round;
   if (source === undefined || 'fault' in data) return false;
   const leftBytes = source.wal.end - data.wal.end;
@@ -97,7 +104,7 @@ const isSameRequest = (one: WalRequest, other: WalRequest): boolean =>
   one.site === other.site && one.timeline === other.timeline && one.from === other.from;
 
 /** A running standby replays what is stored, and so verifies it. Its WAL receiver must not write to the same files. */
-export function fetchLaterWal(round: KeeperRound, { wal }: Data, source: WalSource): void {
+export function fetchLaterWal(round: FollowerRound, { wal }: Data, source: WalSource): void {
   const { server, memory } = round;
   if (server === null) return startStandby(round);
   // The copy is only as trustworthy as its source, which may itself have returned from a snapshot.
@@ -108,17 +115,18 @@ export function fetchLaterWal(round: KeeperRound, { wal }: Data, source: WalSour
   if (from >= source.wal.end) return;
   const request = { site: source.site.address, timeline: latestTimeline(wal).timeline, from };
   const chunk = source.site.note?.walChunk;
-  memory.walRequest = request;
+  round.state.walRequest = request;
   if (chunk !== undefined && isSameRequest(chunk.request, request))
     begin(round, { kind: 'append-wal', branches: source.wal.branches, chunk });
 }
 
 /** The notes are slow, so a larger amount is streamed if the server of the other site allows that. No commit waits for that name. */
-function isTryingToStream(round: KeeperRound, own: Wal, { site, wal }: WalSource): boolean {
+function isTryingToStream(round: FollowerRound, own: Wal, { site, wal }: WalSource): boolean {
   const { note, address } = site;
   const following = { host: note?.host ?? address, name: FETCHING_NAME };
   const isWorthTrying = note?.role === 'standby' && wal.end - own.end > STREAMED_BYTES_MIN;
-  if (!isWorthTrying || lastedMs(round, 'fetching') >= CONNECT_MS) return false;
+  if (!isWorthTrying || lastedMs(round, 'fetching') % STREAM_MS.period >= STREAM_MS.attempt)
+    return false;
   const { host, name } = round.server?.following ?? {};
   if (round.server?.isStreaming === false && (host !== following.host || name !== following.name))
     begin(round, { kind: 'follow', following });
@@ -126,7 +134,7 @@ function isTryingToStream(round: KeeperRound, own: Wal, { site, wal }: WalSource
 }
 
 /** A record can be longer than a chunk, so the stored bytes may reach beyond the end of the WAL. */
-const appendedLsn = ({ memory: { appended }, nowMs }: KeeperRound, source: WalSource): number =>
+const appendedLsn = ({ state: { appended }, nowMs }: FollowerRound, source: WalSource): number =>
   appended?.chunk.request.site === source.site.address &&
   appended.chunk.timeline === latestTimeline(source.wal).timeline &&
   nowMs - appended.atMs < APPENDED_KEPT_MS
@@ -161,9 +169,10 @@ function serveWal(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
 }
 
 export const transferIn = ({
-  memory: { walRequest, served },
+  memory: { served },
+  state,
 }: KeeperRound): Pick<KeeperNote, 'walRequest' | 'walChunk'> => ({
-  ...(walRequest && { walRequest }),
+  ...(state.role !== 'primary' && state.walRequest && { walRequest: state.walRequest }),
   ...(served && { walChunk: served }),
 });
 
@@ -180,7 +189,8 @@ function clearMarksOfEqualCopies(round: KeeperRound, ring: RingRecord, { wal }: 
     ({ isBehind, isRemoved, note }) =>
       isBehind && !isRemoved && note?.wal && includes(note.wal, wal) && includes(wal, note.wal),
   );
+  if (site === undefined || !knowsMinCopies(round, site)) return;
   // The request may take effect even if it fails.
-  if (site !== undefined && changeRecord(round, ring, { kind: 'current', site: site.address }))
+  if (changeRecord(round, ring, { kind: 'current', site: site.address }) && isHolder(round))
     noteStandby(round, site.address, unmarked);
 }

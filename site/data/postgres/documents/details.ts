@@ -1,4 +1,5 @@
 /** The columns that PostgreSQL adds to the table of the sites. */
+import { spanText } from '../../../../core/base/span.ts';
 import {
   DETAIL_LENGTH_MAX,
   type DatabaseFacts,
@@ -15,8 +16,14 @@ function archiverText(archiver: DatabaseFacts['archiver']): string {
   return waitingFiles === 0 ? state : `${state}, ${String(waitingFiles)} waiting`;
 }
 
+function commitText(wait: DatabaseFacts['commitWait']): string {
+  if (wait === undefined) return '-';
+  return wait.cause === undefined ? 'none waits' : `${spanText(wait.ageMs)} for ${wait.cause}`;
+}
+
 export const detailsOf = (facts: Omit<DatabaseFacts, 'role'>): Details => [
   { label: 'Timeline', text: String(facts.timeline ?? '-') },
+  { label: 'Oldest commit', text: commitText(facts.commitWait) },
   { label: 'Archiver', text: archiverText(facts.archiver) },
   { label: 'Slots', text: listText(facts.slots?.map(({ name }) => name)) },
   { label: 'Pending restart', text: listText(facts.pendingRestart) },

@@ -8,8 +8,8 @@ import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
 import { actionTable, type KeeperAction, type Outcome } from '../decide/actions.ts';
 import type { KeeperFacts } from '../decide/facts.ts';
 import { newKeeperMemory } from '../decide/memory.ts';
-import type { KeeperFinding } from '../decide/round.ts';
-import { needsExactWal, stepKeeper, type KeeperStep, bounded } from '../decide/step.ts';
+import { bounded } from '../decide/report.ts';
+import { needsExactWal, stepKeeper, type KeeperStep } from '../decide/step.ts';
 import { HEARTBEAT_MS } from '../decide/supervision.ts';
 import { latestTimeline } from '../decide/wal.ts';
 import {
@@ -26,7 +26,7 @@ import { keepLogsSmall, openLog } from './log.ts';
 import { keeperMail } from './mail.ts';
 import { observeServer, watchServer, type Observed, type Watched } from './observe.ts';
 import { protectFromOomKiller } from './oom-policy.ts';
-import { demotionOf } from '../agent/demotion.ts';
+import { demotionOf, writeAwaitedSenders } from '../agent/demotion.ts';
 import { pauseForDemotion } from './pause-for-demotion.ts';
 import { performAction, type KeeperParts } from './perform.ts';
 import { retire, retirementCheck } from './retirement.ts';
@@ -90,18 +90,11 @@ function alarmClock(): {
 
 function stateOf(
   { resource, started }: Watched,
-  { memory: { failure }, role, refusal, report }: KeeperStep,
-  { diskSilentMs, volumeFaults = [], server }: Observed,
+  { memory: { failure }, condition, refusal }: KeeperStep,
+  { server }: Observed,
 ): KeeperState {
   const canPromote = refusal === null;
-  if (failure === null) {
-    const isStalled =
-      report.obstacles.some(({ code }) => code === 'database-stalled') &&
-      (diskSilentMs > 0 ||
-        volumeFaults.some(({ kind }) => kind === 'stalled') ||
-        server?.login?.kind === 'silent');
-    return { condition: isStalled ? 'stalled' : (role ?? 'changing'), canPromote, reason: '' };
-  }
+  if (failure === null) return { condition, canPromote, reason: '' };
   const complaint =
     server === null && started !== null && existsSync(resource.log)
       ? ` (${started.complaint()})`
@@ -153,16 +146,6 @@ function startAction(
   );
 }
 
-const blindness = ({ inspectionFailure: why }: Watched): readonly KeeperFinding[] =>
-  why === null
-    ? []
-    : [
-        {
-          code: 'keeper-failing',
-          message: `the keeper cannot inspect the server: ${lastLines(why)}`,
-        },
-      ];
-
 /** What a report has room for beside the other warnings. */
 const POOLER_WARNINGS_MAX = 7;
 
@@ -209,6 +192,7 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
     const step = stepKeeper(memory, {
       ...given,
       ...observed,
+      inspectionFailure: watched.inspectionFailure && lastLines(watched.inspectionFailure),
       host: observeHost(watched.target, given),
       setup,
       nowMs,
@@ -229,23 +213,24 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
       host: mail.host(),
       holdFor: step.holdFor,
     };
-    const obstacles = [...step.report.obstacles, ...blindness(watched)];
     const kept = controlSecrets(secrets, secretsSeen(watched, given, observed, step));
     const { warnings, weaknesses } = allFindings(place, step, kept, facts);
     const secretsEpochMs = secrets.own.keyring?.current.serial ?? 0;
     const summary = { ...step.report.summary, weaknesses, secretsEpochMs };
     mail.send(
-      { ...step.report, obstacles, warnings, summary },
+      { ...step.report, warnings, summary },
       { ...step.note, ...kept.note, poolers: poolers.record, access: accessNote },
     );
-    const findings = [...obstacles, ...warnings];
+    const findings = [...step.report.obstacles, ...warnings];
     for (const { code, message } of findings) if (!codes.includes(code)) say(message, true);
     codes = findings.map(({ code }) => code).join();
     const state = stateOf(watched, step, observed);
-    if (JSON.stringify(state) !== written.text || nowMs - written.atMs >= HEARTBEAT_MS) {
+    const text = JSON.stringify([state, step.awaitedSenders]);
+    if (text !== written.text || nowMs - written.atMs >= HEARTBEAT_MS) {
+      writeAwaitedSenders(resource, step.awaitedSenders);
       writeKeeperState(resource, state);
       if (state.reason !== '') say(state.reason);
-      written = { text: JSON.stringify(state), atMs: nowMs };
+      written = { text, atMs: nowMs };
     }
     if (step.role === 'primary' && 'wal' in observed.data)
       noteOwnTimeline(resource, observed.data, latestTimeline(observed.data.wal).timeline);
@@ -290,13 +275,6 @@ function keepSupervisor(resource: Resource, version: string, say: KeeperParts['s
 const isWanted = (resource: Resource): boolean =>
   readRuntimeFile(resource, 'keeper') === String(process.pid);
 
-const isIdle = (step: KeeperStep | undefined): boolean =>
-  step !== undefined &&
-  step.role !== null &&
-  step.memory.order === null &&
-  step.memory.promotion === null &&
-  !Object.values(step.memory.running).some(Boolean);
-
 /** News can wait for the end of that action, or for the next regular step. A step in between would only slow the action down. */
 const isChangingRole = (step: KeeperStep | undefined): boolean =>
   ['start', 'promote'].includes(step?.memory.running.main?.kind ?? '');
@@ -336,15 +314,15 @@ async function keep(resource: Resource): Promise<void> {
   let step = stepper(parts, observeHost);
   while (identityOfFile(resource.pgdata) === data && isWanted(resource)) {
     if (hasNoWork()) return retire(resource);
-    if (await pauseForDemotion(parts, { isIdle: isIdle(last), observeHost, sleep }))
+    if (await pauseForDemotion(parts, { isIdle: last?.isIdle === true, observeHost, sleep }))
       step = stepper(parts, observeHost);
     // News that arrives during the step must end the next pause.
     last = undefined;
     last = await step().catch(
       (thrown: unknown) => void say(`cannot observe the server: ${reasonOf(thrown)}`),
     );
-    if (isIdle(last) && demotionOf(resource) !== null) wake();
-    if (isIdle(last) && isReplaced() && intentOf(resource) !== 'promote') return;
+    if (last?.isIdle && demotionOf(resource) !== null) wake();
+    if (last?.isIdle && isReplaced() && intentOf(resource) !== 'promote') return;
     await sleep(last?.pauseMs ?? RETRY_MS);
   }
 }

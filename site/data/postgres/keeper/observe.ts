@@ -163,7 +163,7 @@ async function observeData(
 }
 
 const waitsForCheckpointer = (activity: Activity | null): boolean =>
-  activity?.names === '' && activity.waitsForStandby;
+  activity?.names === '' && activity.waitingTransaction !== null;
 
 const isOpenIn = (
   postmaster: Postmaster | null,
@@ -338,7 +338,8 @@ function serverFacts(
     session: activity && {
       ...activity,
       recordLsn: withoutPageHeader(activity.recordLsn, details),
-      isEnforced: isAsleep(pid) && (activity.waitsForStandby || isAsleep(activity.sleeper)),
+      isEnforced:
+        isAsleep(pid) && (activity.waitingTransaction !== null || isAsleep(activity.sleeper)),
       isReplayHeld: activity.isPaused || activity.hasConflict,
     },
   };

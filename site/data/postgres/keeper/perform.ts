@@ -14,6 +14,8 @@ import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import { actionTable, type ActionResult, type KeeperAction } from '../decide/actions.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
+import { SPARE_REWIND_MS } from '../decide/preparation.ts';
+import { noteUnsyncedLsn } from '../server/lossless-timelines.ts';
 import { isAsynchronous } from '../decide/nearby.ts';
 import { isOption } from '../decide/options.ts';
 import { lsnText } from '../decide/wal.ts';
@@ -122,7 +124,8 @@ async function changeRole(
     const details = await (known === null ? controlDetails(resource) : detailsOf(watched));
     const server = { ...resource, knownSettings: known?.forStart };
     watched.started = await startServer(server, { data, details }, action, watched.wake);
-  } else if (action.kind === 'stop') await shutDown(resource, SHUTDOWN_MS);
+  } else if (action.kind === 'stop')
+    await shutDown(resource, SHUTDOWN_MS, { limitMs: SPARE_REWIND_MS });
   else if (action.kind === 'follow') await changeFollowing(resource, action.following);
   else if (action.kind === 'promote')
     await promoteServer(archiveOf(watched), data, await detailsOf(watched), action);
@@ -176,6 +179,7 @@ async function maintain(parts: KeeperParts, action: KeeperAction): Promise<Actio
       sync_replication_slots: action.isOn ? 'on' : null,
       hot_standby_feedback: action.isOn ? 'on' : null,
     });
+  else if (action.kind === 'note-unsynced') noteUnsyncedLsn(resource, action.lsn);
   else if (action.kind === 'hurry-replay') await session.connection()?.run(HURRY);
   else if (action.kind === 'checkpoint')
     await withConnection(resource, async ({ run }) => {

@@ -16,8 +16,8 @@ const Activity = Type.Object({
   names: Type.String(),
   isCommitSafe: Type.Boolean(),
   isStreaming: Type.Boolean(),
-  hasWaiters: Type.Boolean(),
-  waitsForStandby: Type.Boolean(),
+  waitsForDisk: Type.Boolean(),
+  waitingTransaction: Type.Union([Type.Number(), Type.Null()]),
   isPaused: Type.Boolean(),
   isReplayIdle: Type.Boolean(),
   hasConflict: Type.Boolean(),
@@ -25,6 +25,7 @@ const Activity = Type.Object({
   sleeper: Type.Integer(),
   senders: Type.Array(
     Type.Object({
+      pid: Type.Integer(),
       name: Type.String(),
       isForeign: Type.Boolean(),
       isStreaming: Type.Boolean(),
@@ -44,7 +45,7 @@ const IS_COMMIT_SAFE = `case when current_setting('synchronous_commit') in ('on'
   else (select source in ('user', 'database', 'database user') from pg_settings where name = 'synchronous_commit')
     and not exists (select from pg_file_settings where lower(name) = 'synchronous_commit' and applied and setting !~* '^(on|true|yes|1|remote_apply)$') end`;
 
-/** The server ignores the case when it compares the name of a standby. */
+/** The server ignores the case when it compares the name of a standby. `COMMIT PREPARED` waits without a transaction of its own. */
 const ACTIVITY = `select pg_is_in_recovery() "isStandby",
   case when pg_is_in_recovery() then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) else pg_current_wal_flush_lsn() end - '0/0' "flushLsn",
   case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end - '0/0' "recordLsn",
@@ -52,12 +53,12 @@ const ACTIVITY = `select pg_is_in_recovery() "isStandby",
   ${IS_COMMIT_SAFE} "isCommitSafe",
   count(*) filter (where wait_event in ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream')) > 0 "isReplayIdle",
   exists (select from pg_stat_wal_receiver where status = 'streaming') "isStreaming",
-  count(*) filter (where lower(wait_event) in ('syncrep', 'walwrite', 'walsync')) > 0 "hasWaiters",
-  count(*) filter (where wait_event_type = 'IPC' and wait_event = 'SyncRep') > 0 "waitsForStandby",
+  count(*) filter (where lower(wait_event) in ('walwrite', 'walsync') and backend_xid is not null) > 0 "waitsForDisk",
+  min(coalesce(backend_xid::text::bigint, -pid)) filter (where wait_event_type = 'IPC' and wait_event = 'SyncRep') "waitingTransaction",
   count(*) filter (where wait_event = 'RecoveryPause') > 0 "isPaused",
   count(*) filter (where ${IS_CONFLICT}) > 0 "hasConflict",
   coalesce(min(pid) filter (where wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')), 0) sleeper,
-  (select coalesce(json_agg(sender), '[]') from (select lower(application_name) "name", usename is distinct from '${ROLE}' "isForeign", state = 'streaming' and flush_lsn is not null "isStreaming",
+  (select coalesce(json_agg(sender), '[]') from (select pid, lower(application_name) "name", usename is distinct from '${ROLE}' "isForeign", state = 'streaming' and flush_lsn is not null "isStreaming",
       sync_priority > 0 "isAwaited", exists (select from pg_replication_slots where active_pid = pid) "hasSlot",
       coalesce(case current_setting('synchronous_commit') when 'remote_apply' then replay_lsn else flush_lsn end - '0/0', 0) "flushLsn",
       coalesce(replay_lsn - '0/0', 0) "replayLsn"

@@ -20,6 +20,15 @@ export function noteLosslessTimeline(server: Server, timeline: number): void {
   }
 }
 
+const unsyncedFile = (server: Server): string => join(ownFolder(server), 'unsynced-until');
+
+/** Before this position, the server may have acknowledged commits without any standby. */
+export const unsyncedLsnOf = (server: Server): number =>
+  Number(readAsOwner(server.owner, unsyncedFile(server))) || 0;
+
+export const noteUnsyncedLsn = (server: Server, lsn: number): void =>
+  writeAsOwner(server.owner, unsyncedFile(server), `${String(lsn)}\n`);
+
 /** Only one ring keeps the numbers of timelines unique, so those of an earlier setup prove nothing. */
 export const forgetLosslessTimelines = (server: Server): void =>
   removeDurably(server.owner, fileOf(server));

@@ -19,7 +19,7 @@ import { NO_STANDBY } from '../decide/names.ts';
 import { optionsIn } from '../decide/options.ts';
 import { isSameTimeline, latestTimeline } from '../decide/wal.ts';
 import { recentLossOf } from './possible-loss.ts';
-import { losslessTimelinesOf } from './lossless-timelines.ts';
+import { losslessTimelinesOf, unsyncedLsnOf } from './lossless-timelines.ts';
 import { backupStart, scanWal, timelinesOf, type Timelines } from './wal-files.ts';
 
 export interface DataQuestion {
@@ -114,6 +114,7 @@ export function dataReader(server: Server): (question: DataQuestion) => Data {
       ownTimeline: Number(readAsOwner(server.owner, timelineFile(server))) || 0,
       loss: recentLossOf(server),
       losslessTimelines: losslessTimelinesOf(server),
+      unsyncedLsn: unsyncedLsnOf(server),
       settings,
       slotRecord: slotRecordOf(server),
       minCopies: optionsIn(settings.known).minCopies,

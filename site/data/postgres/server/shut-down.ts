@@ -21,15 +21,27 @@ const ARCHIVER_MS = 3000;
 const IMMEDIATE_MS = 500;
 const KILL_MS = 1000;
 const CHECK_MS = 5;
+const SENDERS_EVERY_MS = 25;
 
-/** A fast shutdown sends all WAL to the standbys. If it takes longer than `patienceMs`, or stands still for `stuckMs`, the server is ended without that. */
+/** After the checkpoint, a standby that keeps up needs no more than this. */
+const OTHER_SITES_MS = 300;
+
+interface ShutdownLimits {
+  /** For a shutdown that stands still. */
+  readonly stuckMs?: number;
+  /** The senders that may take `limitMs` after the checkpoint, or any time if that is null. Absent: those of all sites. */
+  readonly pids?: readonly number[];
+  readonly limitMs?: number | null;
+}
+
+/** A fast shutdown sends all WAL to the standbys. If it takes longer than `patienceMs`, the server is ended without that. */
 export async function shutDown(
   server: Server,
   patienceMs: number,
-  stuckMs: number = Infinity,
+  limits: ShutdownLimits = {},
 ): Promise<void> {
   // The owner can make the files of the server unreadable, which must not prevent its end.
-  if (patienceMs > 0) await askToEnd(server, patienceMs, stuckMs).catch(() => undefined);
+  if (patienceMs > 0) await askToEnd(server, patienceMs, limits).catch(() => undefined);
   const isGone = (): boolean => {
     const left = processesOf(server);
     for (const one of left) signal(one, 'SIGKILL');
@@ -41,25 +53,38 @@ export async function shutDown(
     );
 }
 
-async function askToEnd(server: Server, patienceMs: number, stuckMs: number): Promise<void> {
+async function askToEnd(server: Server, patienceMs: number, limits: ShutdownLimits): Promise<void> {
   const { pid } = postmasterOf(server) ?? {};
   if (pid === undefined) return;
+  const { stuckMs = Infinity, pids, limitMs = null } = limits;
   const isDown = (): boolean => hasEnded(pid);
-  const endMs = performance.now() + patienceMs;
-  const within = (limitMs: number): number => Math.min(limitMs, endMs - performance.now());
+  const startMs = performance.now();
+  const within = (spanMs: number): number =>
+    Math.min(spanMs, startMs + patienceMs - performance.now());
   signal(pid, 'SIGINT');
-  if (await waitFor(isDown, within(OTHER_CLIENTS_MS), CHECK_MS)) return;
-  for (const other of processesTitled(server, new RegExp(`: walsender (?!${ROLE} )`)))
-    signal(other, 'SIGTERM');
+  if (await waitFor(isDown, within(OTHER_SITES_MS), CHECK_MS)) return;
   const isStuck = stallWatch(pid, stuckMs);
+  let writtenMs = Infinity;
+  // A sender whose socket is full reports its end to the client first, and gives that up only after a further signal.
+  const areSendersGone = (): boolean => {
+    const nowMs = performance.now();
+    const { state } = readControl(server);
+    if (state.startsWith('shut down')) writtenMs = Math.min(writtenMs, nowMs);
+    const ours = processesTitled(server, new RegExp(`: walsender ${ROLE} `));
+    for (const one of processesTitled(server, /: walsender/)) {
+      const ownMs = (pids ?? ours).includes(one) ? (limitMs ?? Infinity) : OTHER_SITES_MS;
+      const isForeignLate = !ours.includes(one) && nowMs >= startMs + OTHER_CLIENTS_MS;
+      if (isForeignLate || nowMs >= writtenMs + ownMs) signal(one, 'SIGTERM');
+    }
+    return (
+      state === 'shut down' && processesTitled(server, /: (?:walsender|checkpointer)/).length === 0
+    );
+  };
   await waitFor(
-    () =>
-      isDown() ||
-      isStuck() ||
-      (readControl(server).state === 'shut down' &&
-        processesTitled(server, /: (?:walsender|checkpointer)/).length === 0),
+    () => isDown() || isStuck() || areSendersGone(),
     within(Infinity),
+    SENDERS_EVERY_MS,
   );
-  if (!(await waitFor(isDown, within(ARCHIVER_MS)))) signal(pid, 'SIGQUIT');
+  if (!(await waitFor(isDown, within(ARCHIVER_MS), CHECK_MS))) signal(pid, 'SIGQUIT');
   await waitFor(isDown, IMMEDIATE_MS);
 }

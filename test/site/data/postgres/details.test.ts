@@ -6,16 +6,23 @@ import { withDetails } from '../../../../site/data/postgres/documents/details.ts
 
 test('the table shows the details of a keeper, and dashes for a site without them', () => {
   const archiver = { state: 'failing', waitingFiles: 2 };
-  const facts = withDetails({ role: 'primary', version: '15.1', timeline: 3, archiver, slots: [] });
+  const facts = withDetails({
+    role: 'primary',
+    version: '15.1',
+    timeline: 3,
+    archiver,
+    slots: [],
+    commitWait: { ageMs: 2500, cause: 'the disk' },
+  });
   const sites = [
     { site: 'a', ...facts },
     { site: 'b', role: 'unknown', receiveLagBytes: 0 },
   ];
   const { heads, rows } = databaseTable(sites);
   expect([heads, ...rows].map((cells) => cells.join('|'))).toEqual([
-    'Site|Role|Version|Timeline|Receive lag|Archiver|Slots|Pending restart',
-    'a|primary|15.1|3|-|failing, 2 waiting|none|-',
-    'b|unknown|-|-|0 bytes|-|-|-',
+    'Site|Role|Version|Timeline|Receive lag|Oldest commit|Archiver|Slots|Pending restart',
+    'a|primary|15.1|3|-|2.5 s for the disk|failing, 2 waiting|none|-',
+    'b|unknown|-|-|0 bytes|-|-|-|-',
   ]);
 });
 

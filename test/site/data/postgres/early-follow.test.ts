@@ -62,6 +62,6 @@ test.each([
 
 // A restore from streamed WAL would stop at a skipped number.
 test('a restarted server takes the next number although a current site is silent', () => {
-  const { actions } = keeperWith('promote')({ other: { isAlive: false, note: null } });
+  const { actions } = keeperWith('promote')({ other: { isPresent: false, note: null } });
   expect(actions.at(-1)).toMatchObject({ kind: 'promote', timeline: 3 });
 });

@@ -43,6 +43,7 @@ export const walUntil = (end: number, ...later: [number, number][]): Wal => ({
 export const [NAME_A, NAME_B] = [`${slotName('A')}_2`, `${slotName('B')}_2`];
 export const FOR_B = waitingForAll([NAME_B]);
 export const senderOfB: WalSender = {
+  pid: 2,
   name: NAME_B,
   isStreaming: true,
   isAwaited: true,
@@ -97,7 +98,7 @@ export function factsOf(
     address,
     slot: slotName(address),
     isBehind: false,
-    isAlive: true,
+    isPresent: true,
     isNoteExpected: true,
     isRemoved: false,
     isTooOld: false,
@@ -134,7 +135,8 @@ export function factsOf(
     names,
     isCommitSafe: true,
     isEnforced: true,
-    hasWaiters: false,
+    waitsForDisk: false,
+    waitingTransaction: null,
     recordLsn: END,
     isReplayHeld: false,
     senders: isPrimary ? [senderOfB] : [],

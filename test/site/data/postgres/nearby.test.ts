@@ -1,77 +1,8 @@
 /** The keeper at A, with the neighbour B and the distant sites C and D. */
 import { expect, test } from 'vitest';
-import { newKeeperMemory } from '../../../../site/data/postgres/decide/memory.ts';
-import { slotName, waitingForAll } from '../../../../site/data/postgres/decide/names.ts';
 import { neighbourToCopy } from '../../../../site/data/postgres/decide/repair.ts';
-import { stepKeeper } from '../../../../site/data/postgres/decide/step.ts';
-import { END, factsOf, keeperWith, senderOfB, walUntil } from './keeper-bench.ts';
-
-const SITES = [...'BCD'];
-const nameOf = (site: string) => `${slotName(site)}_2`;
-const dead = { isAlive: false, isNoteExpected: false, note: null, sender: null };
-
-/** Returns a function that lets the keeper see those sites. Marks and settings take effect in the next step. */
-function nearbyKeeper(intent: 'primary' | 'promote') {
-  const behind = new Set();
-  let [nowMs, outcomes, names] = [0, [], waitingForAll(SITES.map(nameOf))];
-  let last = { memory: { ...newKeeperMemory, isUnproven: false }, note: {} };
-  const factsWith = (sites, data) => {
-    const senders = SITES.filter((one) => sites[one]?.sender !== null).map((one) => ({
-      ...senderOfB,
-      name: nameOf(one),
-      isAwaited: names.includes(nameOf(one)),
-      ...sites[one]?.sender,
-    }));
-    const facts = factsOf(
-      intent,
-      { session: { names, senders }, floor: { lsn: END - 800 }, data },
-      false,
-      last.note.question,
-    );
-    const [model] = facts.ring.others;
-    const others = SITES.map((address) => ({
-      ...model,
-      address,
-      slot: slotName(address),
-      isNeighbour: address === 'B',
-      isBehind: behind.has(address),
-      ...sites[address],
-      note:
-        sites[address]?.note === null
-          ? null
-          : { ...model.note, isNearby: true, wal: walUntil(END), ...sites[address]?.note },
-    }));
-    return {
-      ...facts,
-      ring: { ...facts.ring, others },
-      setup: { ...facts.setup, maxLagBytes: 100, isNearby: true },
-    };
-  };
-  return (sites = {}, { seconds = 5, hasQuorum = true, data = {} } = {}) => {
-    let promotion;
-    for (const endMs = nowMs + 1000 * seconds; nowMs < endMs && !promotion; nowMs += 100) {
-      last = stepKeeper(last.memory, { nowMs, outcomes, ...factsWith(sites, data) });
-      outcomes = last.actions.map((action) => ({
-        action,
-        failure: action.wanted && !hasQuorum ? 'no quorum' : undefined,
-      }));
-      for (const { kind, wanted, waiting } of last.actions) {
-        if (kind === 'wait-for') ({ names } = waiting);
-        if (wanted?.site && hasQuorum)
-          behind[wanted.kind === 'behind' ? 'add' : 'delete'](wanted.site);
-      }
-      promotion = last.actions.find(({ kind }) => kind === 'promote');
-    }
-    return {
-      ...last,
-      promotion,
-      awaited: SITES.filter((one) => names.includes(nameOf(one))).join(''),
-      behind: [...behind].join(''),
-    };
-  };
-}
-
-const lagging = (bytes: number) => ({ sender: { flushLsn: END - bytes, replayLsn: END - bytes } });
+import { dead, lagging, nearbyKeeper } from './four-sites-bench.ts';
+import { END, factsOf, keeperWith, walUntil } from './keeper-bench.ts';
 
 test.each([
   ['all follow', {}, 'B', ''],
@@ -82,7 +13,7 @@ test.each([
   ['the neighbour is lost', { B: dead }, 'CD', 'B'],
   ['the neighbour lacks earlier commits', { B: lagging(8) }, 'BCD', ''],
   ['the neighbour streams, but its keeper does not answer', { B: { note: null } }, 'BCD', ''],
-  ['the neighbour streams, but its daemon is silent', { B: { isAlive: false } }, 'BCD', ''],
+  ['the neighbour streams, but its daemon is silent', { B: { isPresent: false } }, 'BCD', ''],
   ['there are no labels', { B: { isNeighbour: false } }, 'BCD', ''],
 ])('the sites that commits wait for if %s', (_, sites, awaited, behind) => {
   expect(nearbyKeeper('primary')(sites)).toMatchObject({ awaited, behind });
@@ -132,7 +63,7 @@ test.each([
   ['one is lost, and a keeper hangs', { C: dead, D: mute }, 'waits'],
 ])('a promotion if %s', (_, sites, expected) => {
   const { promotion, note } = nearbyKeeper('promote')(sites, {
-    seconds: expected === 'waits' ? 60 : 2,
+    seconds: expected === 'waits' ? 59 : 2,
   });
   const outcome = promotion
     ? promotion.isLossless
@@ -154,15 +85,28 @@ test('a fetch continues while it advances, and fails when it does not', () => {
   expect(see(sites, advanced).memory.failure).not.toBeNull();
 });
 
-test('commits that wait for distant sites to catch up are an outage that no move would end', () => {
-  const see = nearbyKeeper('primary');
-  const distant = { C: lagging(8), D: lagging(8) };
-  see(distant);
-  const { report } = see({ ...distant, B: dead }, { seconds: 12 });
-  expect(report).toMatchObject({
-    outage: expect.stringContaining('8 bytes'),
-    summary: { awaitsCatchUp: true },
-  });
+test('a site that is present is asked even if it has no note yet, and is given up after a minute', () => {
+  const see = nearbyKeeper('promote');
+  const sites = { C: dead, D: mute };
+  expect(see(sites, { seconds: 50 }).report.obstacles[0].message).toMatch(/another 10 s/);
+  expect(see(sites, { seconds: 11 }).promotion.loss).toBeDefined();
+});
+
+test.each([
+  ['fetches what a site that answers has', { C: dead, D: later }, undefined],
+  ['reports what the lost sites may have', { C: dead, D: dead }, expect.any(String)],
+])('a forced grant to a current site %s', (_, sites, loss) => {
+  const step = nearbyKeeper('promote')(sites, { ring: { isWaived: true } });
+  expect([step.promotion?.loss, step.note.walRequest !== undefined]).toEqual([loss, !loss]);
+});
+
+test('a forced grant to a site below the floor waits for nothing', () => {
+  const scene = { seconds: 1, ring: { isWaived: true }, data: { wal: walUntil(END - 808) } };
+  const { promotion } = nearbyKeeper('promote')(
+    { C: mute, D: later },
+    { ...scene, session: { recordLsn: END - 808 } },
+  );
+  expect(promotion).toMatchObject({ isLossless: false });
 });
 
 test('a new keeper warns of a recent loss', () => {
@@ -200,6 +144,16 @@ test.each([
   expect(keeperWith('standby')(scene).report.servesReads).toBe(serves);
 });
 
+test('a standby stops serving reads when its replay has been paused for 10 s', () => {
+  const see = keeperWith('standby');
+  const paused = { session: { recordLsn: END - 8, isReplayHeld: true } };
+  expect([see(paused, 9), see(paused, 2)].map(({ report }) => report.servesReads)).toEqual([
+    true,
+    undefined,
+  ]);
+  expect(see({}, 1).report.servesReads).toBe(true);
+});
+
 const setup = { ...factsOf('standby', {}, false).setup, maxLagBytes: 64 << 20, isNearby: true };
 
 test('a standby leaves the former holder when the next one asks for its WAL', () => {
@@ -212,17 +166,4 @@ test('a standby leaves the former holder when the next one asks for its WAL', ()
     results: { 'ask-primary': {} },
   };
   expect(see(asked).actions).toContainEqual({ kind: 'follow', following: null });
-});
-
-test.each([
-  [1, 'done'],
-  [5, 'busy'],
-])('the preparation of a move while a standby lacks %d MB is %s', (megabytes, state) => {
-  const { report } = keeperWith('primary')({
-    facts: { setup },
-    ring: { move: { id: 'm', from: 'A', to: 'B' } },
-    note: { checkpointFor: 'm' },
-    data: { wal: walUntil(END + (megabytes << 20)) },
-  });
-  expect(report.summary.preparation.state).toBe(state);
 });

@@ -59,7 +59,7 @@ describe('the standby', () => {
     expect(see({ ...scene, results: { 'change-record': { failure: 'no quorum' } } }).done).toEqual([
       'behind',
     ]);
-    expect(see(scene, 1).memory.standbys['B']?.isMarked).toBe(true);
+    expect(see(scene, 1).memory.state).toMatchObject({ standbys: { B: { isMarked: true } } });
   });
 
   test.each<[string, KeeperScene]>([
@@ -101,10 +101,23 @@ describe('the standby', () => {
       keeperWith('primary')({
         ...withSender({ flushLsn: END - lag }, { names: '' }),
         facts: { setup },
+        data: { unsyncedLsn: Number.MAX_SAFE_INTEGER },
       }).done,
     ).toEqual(done);
   });
 });
+
+test.each([
+  [100, 0, Number.MAX_SAFE_INTEGER],
+  [null, Number.MAX_SAFE_INTEGER, END],
+])(
+  'with a lag of %s, the end of the unsynced commits changes from %d',
+  (maxLagBytes, from, lsn) => {
+    const setup = { run: 'a', resource: 'r', ticket: 'db', maxLagBytes, keepWalBytes: 0 };
+    const { actions } = keeperWith('primary')({ facts: { setup }, data: { unsyncedLsn: from } }, 0);
+    expect(actions).toContainEqual({ kind: 'note-unsynced', lsn });
+  },
+);
 
 test.each([
   ['what the standby has', END + 8, END + 8],
@@ -122,7 +135,7 @@ describe('the primary', () => {
   test.each<[string, KeeperScene]>([
     ['its disk is frozen', { facts: { diskSilentMs: 2000 } }],
     ['its disk is full', { facts: { isDiskFull: true } }],
-    ['its commits wait', { session: { hasWaiters: true } }],
+    ['its commits wait', { session: { waitsForDisk: true, recordLsn: END + 8 } }],
     [
       'it cannot stop waiting for a lost standby',
       { ...lost, inspection: { ignoresReloads: true } },
@@ -143,7 +156,7 @@ describe('the primary', () => {
       expect(
         see(
           {
-            ...withSender({ flushLsn: end }, { hasWaiters: true }),
+            ...withSender({ flushLsn: end }, { waitsForDisk: true, recordLsn: end + 8 }),
             data: { wal: walUntil(end) },
             facts: { diskSilentMs: 30_000 },
           },

@@ -93,7 +93,7 @@ test.each([
 
 test('a restarted server waits for a keeper that is expected to answer, and status says so', () => {
   const see = keeperWith('promote');
-  expect(see({ other: { note: null } }, 300)).toMatchObject({
+  expect(see({ other: { note: null } }, 58)).toMatchObject({
     done: [],
     obstacles: ['database-stalled'],
     memory: { failure: null },
@@ -112,7 +112,7 @@ test.each<KeeperScene>([
 
 test('a lost site is not marked before the promotion, which may fail', () => {
   const { done, actions } = promoted({
-    other: { note: null, isAlive: false },
+    other: { note: null, isPresent: false },
     floor: { archivedLsn: 0x300_0000 },
   });
   expect(done).toEqual(['find-timeline', 'generation', 'promote']);
@@ -180,7 +180,10 @@ test.each<KeeperScene>([
 });
 
 test('a primary that has crashed records that its timeline may have lost WAL', () => {
-  expect(promoted({ data: { ownTimeline: 2 } }).floor).toMatchObject({ doubtedLsn: 0x101 });
+  expect(promoted({ data: { ownTimeline: 2 } }).floor).toMatchObject({
+    doubtedLsn: 0x101,
+    resumedLsn: END,
+  });
 });
 
 test('a query that holds up the replay does not hold up a promotion', () => {

@@ -55,6 +55,11 @@ test.each<[string, KeeperScene, string]>([
   ['it has commits that the primary has lost', { ...notRewindable, floor: {} }, 'data-ahead'],
   ['the primary was promoted by force', { ...notRewindable, note: {} }, 'copy-unusable'],
   [
+    'it was an asynchronous primary, and its successor was synchronous already',
+    { ...notRewindable, data: { ownTimeline: 2, unsyncedLsn: END } },
+    'copy-unusable',
+  ],
+  [
     'it was itself promoted by force',
     { ...notRewindable, data: { wal: walUntil(END, [3, END - 8]) } },
     'copy-unusable',

@@ -68,7 +68,7 @@ const site = (address: string, part: Partial<Site> = {}): Site => ({
   address,
   slot: slotName(address),
   isBehind: false,
-  isAlive: true,
+  isPresent: true,
   isNoteExpected: true,
   isRemoved: false,
   isTooOld: false,

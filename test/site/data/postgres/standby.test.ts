@@ -59,6 +59,18 @@ test.each<[string, KeeperScene, string[], string[]]>([
     ['data-ahead'],
   ],
   [
+    'was ahead where its primary has continued after a crash',
+    { ...diverged, floor: { lsn: END - 8, doubtedLsn: 0x101, resumedLsn: END - 8 } },
+    [],
+    ['data-ahead'],
+  ],
+  [
+    'was ahead in a failover after such a crash',
+    { ...diverged, floor: { lsn: END - 8, doubtedLsn: 1, resumedLsn: 0x100 } },
+    ['rewind'],
+    [],
+  ],
+  [
     'has WAL that the archive lacks',
     {
       ...diverged,

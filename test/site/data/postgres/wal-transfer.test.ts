@@ -45,17 +45,18 @@ test('status says how much WAL is still to be fetched', () => {
   );
 });
 
-test('much WAL is streamed from a standby, and fetched through the notes if that does not work', () => {
+test('much WAL is streamed from a standby, and fetched through the notes between the attempts', () => {
   const see = keeperWith('standby');
   const scene = {
     note: { ...laterAtB, wal: walUntil(END + 2 ** 20) },
     server: alone,
     ring: { holder: null },
   };
-  const { actions, note } = see(scene, 9);
+  const { actions, note } = see(scene, 3);
   expect([actions[0], note.walRequest]).toMatchObject([{ following: { host: 'B' } }, undefined]);
   expect(see({ ...scene, server: { isStreaming: true } }, 60).actions).toEqual([]);
-  expect(see(scene).note.walRequest).toEqual(request);
+  expect(see(scene, 2).note.walRequest).toEqual(request);
+  expect(see(scene, 7).actions[0]).toMatchObject({ following: { host: 'B' } });
 });
 
 test('the WAL receiver is stopped before WAL is stored', () => {
@@ -131,7 +132,7 @@ test.each<[string, KeeperScene, boolean]>([
   expect(done.includes('current')).toBe(isCleared);
 });
 
-const lostStandby = { other: { note: null, isAlive: false }, session: { senders: [] } };
+const lostStandby = { other: { note: null, isPresent: false }, session: { senders: [] } };
 
 test('a mark is withdrawn if the commits could not be released, and set again when they can', () => {
   const see = keeperWith('primary');
@@ -164,7 +165,7 @@ test('a primary whose checkpointer does not release the commits is restarted, un
   const at = (progress: string) => ({
     other: { ...lostStandby.other, isBehind: true },
     server: { progress },
-    session: { senders: [], names: '', waitsForStandby: true },
+    session: { senders: [], names: '', waitingTransaction: 7 },
   });
   for (const progress of ['a', 'b']) expect(see(at(progress), 40).memory.failure).toBeNull();
   expect(see(at('b'), 10).memory.failure).not.toBeNull();

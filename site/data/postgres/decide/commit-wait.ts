@@ -1,0 +1,71 @@
+/** Measures the age of the oldest commit that waits at the primary, and finds what it waits for. That age is the primary's health. */
+import type { Data, SessionFacts, WalSender } from './facts.ts';
+import type { PrimaryRound } from './round.ts';
+
+export interface CommitWait {
+  /** Steps observe a commit late, so it may be a little older. */
+  readonly ageMs: number;
+  /** The standbys that hold it up. `isReplay`: they have stored the commit, but have not replayed it. */
+  readonly senders: readonly WalSender[];
+  readonly isReplay: boolean;
+  readonly isDisk: boolean;
+}
+
+const NO_WAIT: CommitWait = { ageMs: 0, senders: [], isReplay: false, isDisk: false };
+
+/** A lost standby holds commits up for this long: its connection times out after 3 s, and a quorum then stores the mark. */
+export const HELD_MS_MAX = 4000;
+
+const namesInForce = ({ names }: SessionFacts): readonly string[] =>
+  names.match(/geobooth_\w+/g) ?? [];
+
+/** The setting in force names a standby that cannot confirm commits. */
+export const isStandbyMissing = (session: SessionFacts): boolean =>
+  namesInForce(session).some(
+    (name) => !session.senders.some((one) => one.name === name && one.isStreaming),
+  );
+
+/** Commits keep waiting until the checkpointer has read the empty setting. */
+export const isReleasePending = (session: SessionFacts | null): boolean =>
+  session?.names === '' && session.waitingTransaction !== null;
+
+const awaitedSenders = (session: SessionFacts): readonly WalSender[] =>
+  session.waitingTransaction === null
+    ? []
+    : session.senders.filter(({ name }) => namesInForce(session).includes(name));
+
+/**
+ * PostgreSQL does not show since when a commit waits. But none is older than the oldest WAL that the disk or an awaited standby lacks,
+ * unless the same transaction still waits. Call it once in each step, before `commitWaitOf`.
+ */
+export function watchCommits({ state, server, memory, nowMs }: PrimaryRound, { wal }: Data): void {
+  const session = server?.session;
+  if (!session) return;
+  const { waitingTransaction: transaction, waitsForDisk } = session;
+  if (transaction === null && !waitsForDisk) return void (state.oldestCommit = null);
+  const present = { lsn: wal.end, insertedLsn: session.recordLsn, atMs: nowMs };
+  const before = state.oldestCommit ?? { ...present, transaction: null };
+  if (transaction !== null && transaction === before.transaction) return;
+  const confirmed =
+    transaction !== null && isStandbyMissing(session)
+      ? 0
+      : Math.min(...awaitedSenders(session).map(({ flushLsn }) => flushLsn));
+  const lacking = memory.history.find(
+    ({ lsn, insertedLsn }) => lsn > confirmed || insertedLsn > wal.end,
+  );
+  const oldest = lacking !== undefined && lacking.atMs <= before.atMs ? before : lacking;
+  state.oldestCommit = { ...(oldest ?? present), transaction };
+}
+
+/** A standby is blamed only for WAL that the primary had on its disk when that commit began to wait. */
+export function commitWaitOf({ state, server, data, nowMs }: PrimaryRound): CommitWait {
+  const [session, then] = [server?.session, state.oldestCommit];
+  if (!session || then === null || 'fault' in data) return NO_WAIT;
+  const isDisk = data.wal.end < then.insertedLsn;
+  const awaited = awaitedSenders(session);
+  const unstored = awaited.filter(({ flushLsn }) => flushLsn < then.lsn);
+  // A session may ask for `remote_apply` although the server's default does not.
+  const isReplay = unstored.length === 0 && !isDisk && !isStandbyMissing(session);
+  const senders = isReplay ? awaited.filter(({ replayLsn }) => replayLsn < then.lsn) : unstored;
+  return { ageMs: nowMs - then.atMs, senders, isReplay, isDisk };
+}

@@ -1,0 +1,115 @@
+/** Decides whether the primary could commit now, says why not, and whether a move of the ticket could help. */
+import { sizeText } from '../../../../core/base/byte-size.ts';
+import { spanText } from '../../../../core/base/span.ts';
+import { commitWaitOf, isReleasePending, isStandbyMissing } from './commit-wait.ts';
+import type { Data, RunningServer, SessionFacts } from './facts.ts';
+import { NO_STANDBY } from './names.ts';
+import { canReleaseCommits, sendersOf } from './replication.ts';
+import type { Site } from './ring-record.ts';
+import { lastedMs, timeLeftText, type PrimaryRound } from './round.ts';
+import { minCopiesOf } from './slow-standbys.ts';
+import { outageOfVolumes } from './volumes.ts';
+import { stillMs } from './wal-history.ts';
+import { latestTimeline } from './wal.ts';
+
+/** A saturated server is slow, but a commit succeeds within this time. */
+export const STALLED_MS = 10_000;
+
+export interface Outage {
+  /** It has no figures, because each change of it is announced to all members. */
+  readonly why: string;
+  readonly figures?: string;
+  readonly next?: string;
+  /** A move would not end it sooner than this keeper does. */
+  readonly staysHere?: boolean;
+}
+
+/** null: it could commit. It needs no write to the database to find that out. `mayDecide`: the keeper may mark standbys. */
+export function outageOfPrimary(
+  round: PrimaryRound,
+  server: RunningServer,
+  data: Data,
+  mayDecide: boolean,
+): Outage | null {
+  if (!server.isOpen) return { why: 'it is recovering or shutting down' };
+  const { session } = server;
+  const why = outageOfVolumes(round) ?? outageOfServer(round, server);
+  if (why !== null) return { why };
+  if (session === null) return null;
+  const wait = commitWaitOf(round);
+  const sites = holdingSites(round, session, data);
+  // An idle database has no commit that could wait.
+  const isMissing = isStandbyMissing(session) && lastedMs(round, 'blocked') >= STALLED_MS;
+  const lacksCopies = minCopiesOf(round) > 1 && (sites.length > 0 || isStandbyMissing(session));
+  const isHopeless =
+    lacksCopies && (session.names.includes(NO_STANDBY) || presentSites(round) < minCopiesOf(round));
+  const figures = figuresOf(round, data);
+  if (wait.ageMs < STALLED_MS && !isMissing && !isHopeless) return null;
+  const cause = `commits wait for ${waitsFor(round)}`;
+  if (!lacksCopies) {
+    const staysHere = mayDecide && sites.length > 0 && canReleaseCommits(round);
+    return { why: cause, figures, staysHere };
+  }
+  return {
+    why: `${cause}, because of min-copies ${String(minCopiesOf(round))}`,
+    figures,
+    next: `geo postgres config ${round.setup.ticket} min-copies=1`,
+    staysHere: mayDecide,
+  };
+}
+
+const presentSites = ({ ring, server }: PrimaryRound): number =>
+  1 +
+  (ring?.others ?? []).filter(
+    ({ isPresent, slot }) =>
+      isPresent || server?.session?.senders.some(({ name }) => name.startsWith(slot)),
+  ).length;
+
+function outageOfServer(round: PrimaryRound, { session, login }: RunningServer): string | null {
+  const { memory, nowMs, diskSilentMs } = round;
+  const forMs = stillMs(memory.history, nowMs);
+  if (forMs === 0) return null;
+  if (login?.kind === 'silent' && login.forMs >= STALLED_MS) return 'the server does not answer';
+  const why =
+    diskSilentMs > 0
+      ? 'its disk takes no writes'
+      : session === null && login?.kind !== 'refused'
+        ? 'the server does not answer'
+        : null;
+  return why !== null && Math.min(forMs, lastedMs(round, 'blocked')) >= STALLED_MS ? why : null;
+}
+
+/** The sites whose standby is slow, or is awaited without a connection. */
+function holdingSites(round: PrimaryRound, session: SessionFacts, { wal }: Data): readonly Site[] {
+  const { senders } = commitWaitOf(round);
+  return (round.ring?.others ?? []).filter((site) => {
+    const own = sendersOf(round, site, latestTimeline(wal).timeline);
+    return (
+      session.names.includes(site.slot) &&
+      own.every((one) => !one.isStreaming || senders.includes(one))
+    );
+  });
+}
+
+/** What the oldest commit waits for, or what the next one would. */
+export function waitsFor(round: PrimaryRound): string {
+  const [session, { data }] = [round.server?.session ?? null, round];
+  const { isDisk, isReplay } = commitWaitOf(round);
+  const sites = session && 'wal' in data ? holdingSites(round, session, data) : [];
+  if (sites.length > 0)
+    return `the ${isReplay ? 'replay' : 'standby'} at ${sites.map(({ address }) => address).join(' and ')}`;
+  if (isReleasePending(session)) return 'the checkpointer';
+  if (isDisk || session?.waitingTransaction === null)
+    return session !== null && isStandbyMissing(session) ? 'a standby' : 'the disk';
+  return 'a standby';
+}
+
+function figuresOf(round: PrimaryRound, { wal }: Data): string {
+  const { ageMs, senders, isReplay } = commitWaitOf(round);
+  if (ageMs === 0) return '';
+  const age = ` (the oldest for ${spanText(ageMs)}`;
+  if (senders.length === 0) return `${age})`;
+  const bytes =
+    wal.end - Math.min(...senders.map((one) => (isReplay ? one.replayLsn : one.flushLsn)));
+  return `${age}; it lacks ${sizeText(bytes)} of WAL${timeLeftText(round, 'holding', bytes)})`;
+}

@@ -1,0 +1,53 @@
+/** Puts the findings of a step into the report for the daemon. */
+import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+import { databaseFactsOf, knownReplicas, lagAndLossOf, takeoverMsOf } from './describe.ts';
+import type { Outage } from './outage.ts';
+import { pendingClients } from './poolers.ts';
+import { prepareMove } from './preparation.ts';
+import { isFollower, type KeeperFinding, type KeeperRound } from './round.ts';
+import { servesReads } from './standby.ts';
+
+const TEXT_MAX = 900;
+export const bounded = (findings: readonly KeeperFinding[]): KeeperFinding[] =>
+  findings.slice(0, 12).map((one) => ({ ...one, message: one.message.slice(0, TEXT_MAX) }));
+
+export function reportOf(
+  round: KeeperRound,
+  verdict: { readonly isFinal: boolean; readonly refusal: string | null },
+  found: Outage | null,
+): KeeperReport {
+  const { setup, obstacles, warnings, intent } = round;
+  const refusal = verdict.isFinal ? verdict.refusal : null;
+  const preparation = prepareMove(round);
+  const stall = intent === 'primary' ? found : null;
+  if (stall !== null)
+    obstacles.push({
+      code: 'database-stalled',
+      message: `the database cannot commit: ${stall.why}${stall.figures ?? ''}`,
+      ...(stall.next !== undefined && { next: stall.next }),
+    });
+  const outage =
+    refusal === null
+      ? stall && `cannot commit: ${stall.why}`
+      : `is not promoted: ${refusal.replace(/;.*/, '')}`;
+  return {
+    resource: setup.resource,
+    summary: {
+      database: databaseFactsOf(round),
+      takeoverMs: takeoverMsOf(round),
+      ...lagAndLossOf(round),
+      ...(stall?.staysHere === true && { awaitsCatchUp: true }),
+      ...(verdict.isFinal && { wouldDecline: true }),
+      ...pendingClients(round),
+      ...(refusal === null ? {} : { declines: true }),
+      ...(preparation === undefined
+        ? {}
+        : { preparation: { ...preparation, text: preparation.text.slice(0, TEXT_MAX) } }),
+    },
+    ...(outage === null ? {} : { outage: outage.slice(0, TEXT_MAX) }),
+    ...(isFollower(round) && servesReads(round) && { servesReads: true }),
+    obstacles: bounded(obstacles),
+    warnings: bounded(warnings),
+    replicas: knownReplicas(round),
+  };
+}

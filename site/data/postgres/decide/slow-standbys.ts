@@ -1,0 +1,45 @@
+/** Decides when a standby is too slow for commits to wait for it, and when it may return. `min-copies` limits both. */
+import { commitWaitOf, HELD_MS_MAX } from './commit-wait.ts';
+import type { KeeperFacts, WalSender } from './facts.ts';
+import type { Site } from './ring-record.ts';
+import { noteStandby, standbyAt, type PrimaryRound } from './round.ts';
+import { keepsUp } from './wal-history.ts';
+
+/** Before it returns, a standby that has held commits up must keep up for this long. Each further time doubles it. */
+const PROBATION_MS = { first: 10_000, max: 160_000 } as const;
+const FORGIVEN_MS = 600_000;
+
+export const minCopiesOf = ({ data }: Pick<KeeperFacts, 'data'>): number =>
+  'wal' in data ? (data.minCopies ?? 1) : 1;
+
+/** The site would enforce `min-copies` after a failover. */
+export const knowsMinCopies = (facts: KeeperFacts, { note }: Site): boolean =>
+  (note?.minCopies ?? 1) >= minCopiesOf(facts);
+
+/** True: it has held a commit up for longer than a lost standby would. */
+export function isHoldingCommits(round: PrimaryRound, site: Site, sender: WalSender): boolean {
+  const { ageMs, senders, isReplay } = commitWaitOf(round);
+  if (ageMs < HELD_MS_MAX || !senders.includes(sender)) return false;
+  const { times, atMs } = standbyAt(round, site.address).slow;
+  const agoMs = round.nowMs - atMs;
+  const count = agoMs > FORGIVEN_MS ? 1 : times + Number(agoMs > HELD_MS_MAX);
+  const slow = { times: count, atMs: round.nowMs, isReplay };
+  noteStandby(round, site.address, { slow, laggedMs: round.nowMs });
+  return true;
+}
+
+/** Call it in every step while the site is marked. True: commits could wait for it again without a noticeable delay. */
+export function isFastEnough(round: PrimaryRound, { address }: Site, sender?: WalSender): boolean {
+  const { memory, nowMs } = round;
+  const { slow, laggedMs } = standbyAt(round, address);
+  const isRecent = nowMs - slow.atMs <= FORGIVEN_MS;
+  const lsn = isRecent && slow.isReplay ? sender?.replayLsn : sender?.flushLsn;
+  if (lsn === undefined || !keepsUp(memory.history, lsn, nowMs)) {
+    noteStandby(round, address, { laggedMs: nowMs });
+    return false;
+  }
+  const probationMs = Math.min(PROBATION_MS.first * 2 ** (slow.times - 1), PROBATION_MS.max);
+  // With `min-copies`, commits may be waiting for a lost site that this one could replace.
+  const isAwaited = minCopiesOf(round) > 1 && commitWaitOf(round).ageMs >= HELD_MS_MAX;
+  return !isRecent || isAwaited || nowMs - laggedMs >= probationMs;
+}

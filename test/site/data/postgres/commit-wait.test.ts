@@ -1,0 +1,195 @@
+/** The age of the oldest commit, the standbys that hold it up, `min-copies`, and what a move waits for. */
+import { describe, expect, test } from 'vitest';
+import { NO_STANDBY } from '../../../../site/data/postgres/decide/names.ts';
+import { delayMs, nextHistory } from '../../../../site/data/postgres/decide/wal-history.ts';
+import { dead, lagging, nearbyKeeper } from './four-sites-bench.ts';
+import { END, walUntil } from './keeper-bench.ts';
+
+const everywhere = { maxLagBytes: null, isNearby: false };
+const MB = 1 << 20;
+const at = (lsn: number, replayLsn = lsn) => ({ sender: { flushLsn: lsn, replayLsn } });
+const waitOf = ({ report }) => report.summary.database.commitWait;
+
+/** Clients write a megabyte each second, and a commit always waits. `delays`: by how many seconds each site lags. */
+function underLoad(setup = everywhere, data = {}) {
+  const see = nearbyKeeper('primary', setup);
+  let [second, transaction] = [0, 0];
+  const confirmed = { B: END, C: END, D: END };
+  see({}, { data });
+  return (delays: Record<string, number>, seconds: number, ring = {}) => {
+    let last;
+    for (const end = second + seconds; second < end;) {
+      const lsn = END + (second += 1) * MB;
+      for (const site of 'BCD')
+        confirmed[site] = Math.max(confirmed[site], lsn - (delays[site] ?? 0) * MB);
+      const note = { checkpointFor: 'm', minCopies: data.minCopies };
+      last = see(
+        Object.fromEntries([...'BCD'].map((one) => [one, { ...at(confirmed[one]), note }])),
+        {
+          seconds: 1,
+          ring,
+          data: { ...data, wal: walUntil(lsn) },
+          session: { recordLsn: lsn, waitingTransaction: (transaction += 1) },
+        },
+      );
+    }
+    return last;
+  };
+}
+
+test('a standby that lags by less than a lost one would cost stays current', () => {
+  const step = underLoad()({ C: 3 }, 60);
+  expect(step).toMatchObject({ behind: '', report: { obstacles: [] } });
+  expect(waitOf(step)).toEqual({ ageMs: 2900, cause: 'the standby at C' });
+});
+
+test('a standby that holds commits up for longer is marked, although it advances', () => {
+  const see = underLoad();
+  expect(see({ C: 6 }, 7)).toMatchObject({ behind: 'C', awaited: 'BD' });
+  expect(see({ C: 6 }, 60)).toMatchObject({ awaited: 'BD', report: { obstacles: [] } });
+});
+
+test('such a standby returns after it has kept up for 10 s, and after 20 s the next time', () => {
+  const see = underLoad();
+  for (const seconds of [10, 20]) {
+    expect(see({ C: 6 }, 7).behind).toBe('C');
+    expect(see({}, seconds - 2).awaited).toBe('BD');
+    expect(see({}, 4)).toMatchObject({ awaited: 'BCD', behind: '' });
+  }
+});
+
+test('a standby whose replay holds a commit up is marked, and returns only when it replays', () => {
+  const see = nearbyKeeper('primary', everywhere);
+  const paused = { C: at(END, END - 8) };
+  expect(see(paused, { seconds: 30 }).behind).toBe('');
+  const waiting = { session: { waitingTransaction: 7 } };
+  expect(waitOf(see(paused, { seconds: 3, ...waiting })).cause).toBe('the replay at C');
+  expect(see(paused, { seconds: 2, ...waiting }).behind).toBe('C');
+  expect(see(paused, { seconds: 60 }).awaited).toBe('BD');
+  expect(see({}, { seconds: 12 }).behind).toBe('');
+});
+
+test('a slow disk is no reason to mark a standby, and lets the ticket move', () => {
+  const step = nearbyKeeper('primary', everywhere)(
+    {},
+    { seconds: 11, session: { waitsForDisk: true, recordLsn: END + 8 } },
+  );
+  expect([step.behind, waitOf(step).cause]).toEqual(['', 'the disk']);
+  expect([step.report.outage, step.report.summary.awaitsCatchUp]).toEqual([
+    expect.any(String),
+    undefined,
+  ]);
+});
+
+test('a primary that cannot store the mark is down, and stays where it is', () => {
+  const scene = { seconds: 11, hasQuorum: false, session: { waitingTransaction: 7 } };
+  const { report } = nearbyKeeper('primary', everywhere)({ C: lagging(8) }, scene);
+  expect(report).toMatchObject({
+    outage: expect.stringContaining('the standby at C'),
+    summary: { awaitsCatchUp: true },
+  });
+});
+
+test('with `nearby`, distant sites that cannot replace a lost neighbour in time are marked too', () => {
+  const see = nearbyKeeper('primary');
+  const distant = { C: lagging(8), D: lagging(8) };
+  see(distant);
+  const scene = { seconds: 6, session: { waitingTransaction: 7 } };
+  expect(see({ ...distant, B: dead }, scene)).toMatchObject({ awaited: '', behind: 'CDB' });
+});
+
+test('the history measures a long delay to within a fifth, with a bounded size', () => {
+  let history = [];
+  for (let nowMs = 0; nowMs <= 600_000; nowMs += 40)
+    history = nextHistory(history, { nowMs, server: null, data: { wal: walUntil(nowMs) } });
+  expect(history.length).toBeLessThanOrEqual(64);
+  for (const ms of [4000, 60_000, 500_000])
+    expect(delayMs(history, 600_000 - ms, 600_000) / ms).toBeGreaterThan(0.8);
+});
+
+describe('with `min-copies: 2`', () => {
+  const data = { minCopies: 2 };
+  const knowing = { note: { minCopies: 2 } };
+
+  test.each([everywhere, {}])('the last standbys are not given up with %j', (setup) => {
+    const see = nearbyKeeper('primary', setup);
+    see({}, { data });
+    const step = see({ B: dead, C: dead, D: dead }, { seconds: 1, data });
+    expect(step).toMatchObject({ awaited: 'BCD', behind: '' });
+    expect(step.report).toMatchObject({
+      summary: { awaitsCatchUp: true },
+      obstacles: [{ code: 'database-stalled', next: 'geo postgres config db min-copies=1' }],
+    });
+    expect(see({ B: dead, D: dead }, { data })).toMatchObject({ awaited: 'C', behind: 'BD' });
+    expect(see({ B: dead, C: dead, D: dead })).toMatchObject({ names: '' });
+  });
+
+  test('the last slow standby is not given up, and status says when it will have caught up', () => {
+    const step = underLoad(everywhere, data)({ B: 12, C: 12, D: 12 }, 30);
+    expect([step.behind.length, step.awaited.length]).toEqual([2, 1]);
+    expect(step.report.obstacles[0].message).toMatch(/oldest for 1\d s; it lacks 12 MB/);
+  });
+
+  test('commits wait even if every standby has to be marked', () => {
+    const leaving = { note: { isLeaving: true } };
+    const step = nearbyKeeper('primary', everywhere)(
+      { B: leaving, C: leaving, D: leaving },
+      { data },
+    );
+    expect([step.behind, step.names]).toEqual(['BCD', `ANY 1 (${NO_STANDBY})`]);
+  });
+
+  test('a site is promoted with that setting if all others are behind', () => {
+    const gone = { ...dead, isBehind: true };
+    const { promotion } = nearbyKeeper('promote', everywhere)(
+      { B: gone, C: gone, D: gone },
+      { data },
+    );
+    expect(promotion.waiting.names).toBe(`ANY 1 (${NO_STANDBY})`);
+  });
+
+  test('a site becomes current only when it knows the rule', () => {
+    const see = nearbyKeeper('primary', everywhere);
+    see({ C: dead }, { data });
+    expect(see({}, { data }).behind).toBe('C');
+    expect(see({ C: knowing }, { data }).behind).toBe('');
+  });
+
+  test('asynchronous replication counts as synchronous', () => {
+    expect(nearbyKeeper('primary', { isNearby: false })({}, { data }).awaited).toBe('BCD');
+  });
+
+  test('a third copy makes `nearby` wait for the distant sites', () => {
+    expect(nearbyKeeper('primary')({}, { data: { minCopies: 3 } }).awaited).toBe('BCD');
+  });
+});
+
+describe('a move', () => {
+  const nearby = { maxLagBytes: 64 * MB };
+  const to = (site: string) => ({ move: { id: 'm', from: 'A', to: site } });
+
+  test('to the neighbour marks a distant site that lags, and its shutdown waits only for the target', () => {
+    const see = underLoad(nearby);
+    expect(see({ C: 20 }, 30).behind).toBe('');
+    expect(see({ C: 20 }, 3, to('B'))).toMatchObject({
+      behind: 'C',
+      report: { summary: { preparation: { state: 'done' } } },
+      awaitedSenders: { pids: [2], limitMs: 5000 },
+    });
+  });
+
+  test('to a distant site that lags waits for it while clients still write, and then without a limit', () => {
+    const see = underLoad(nearby);
+    see({ C: 20 }, 30);
+    expect(see({ C: 20 }, 3, to('C')).report.summary.preparation.state).toBe('busy');
+    expect(see({ C: 10 }, 1, to('C')).report.summary.preparation.text).toMatch(/takes about/);
+    expect(see({}, 2, to('C'))).toMatchObject({
+      report: { summary: { preparation: { state: 'done' } } },
+      awaitedSenders: { pids: [3], limitMs: null },
+    });
+  });
+
+  test('that was not announced waits for the standbys that have every commit', () => {
+    expect(nearbyKeeper('primary')({}).awaitedSenders).toEqual({ pids: [2], limitMs: 5000 });
+  });
+});
