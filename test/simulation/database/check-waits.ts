@@ -33,6 +33,23 @@ export function checkWaits(world: DatabaseWorld, scene: CheckScene) {
             disk.last.lsn < (stopped?.disk.last.lsn ?? 0),
         ),
     );
+  const judgeWait = (waitedMs: number): void => {
+    const text = `commits have waited for ${String(Math.round(waitedMs / 1000))} s`;
+    if (world.minCopies === 1) return scene.report(text);
+    ring.isSettling = true;
+    for (const host of ring.hosts.values())
+      void isCheckOk(ring, host).then((isOk) => {
+        if (isOk) scene.report(`${text}, but the check at ${host.name} is OK`);
+      });
+  };
+  const checkWait = (primary: DatabaseSite, nowMs: number): void => {
+    stopped = primary.process?.role === 'primary' && !primary.process.shutdown ? null : primary;
+    const sinceMs = Math.min(book.acknowledgedMs, primary.process?.commits[0]?.atMs ?? nowMs);
+    if (stopped !== null && isSendingToTarget()) askedMs = nowMs + WAIT_MS_MAX;
+    if (nowMs - sinceMs <= WAIT_MS_MAX || nowMs - askedMs < ASK_EVERY_MS) return;
+    askedMs = nowMs;
+    judgeWait(nowMs - sinceMs);
+  };
   return {
     observe: (seen: Observation): void => {
       if (seen.kind === 'asked' && book.primary !== null && !('movedBy' in seen))
@@ -49,18 +66,7 @@ export function checkWaits(world: DatabaseWorld, scene: CheckScene) {
       first ??= primary;
       if (primary === null || isDisturbed) return;
       if (!hasMoved && primary !== first) scene.report(`the load has moved the primary`);
-      stopped = primary.process?.role === 'primary' && !primary.process.shutdown ? null : primary;
-      const sinceMs = Math.min(book.acknowledgedMs, primary.process?.commits[0]?.atMs ?? nowMs);
-      if (stopped !== null && isSendingToTarget()) askedMs = nowMs + WAIT_MS_MAX;
-      if (nowMs - sinceMs <= WAIT_MS_MAX || nowMs - askedMs < ASK_EVERY_MS) return;
-      askedMs = nowMs;
-      const text = `commits have waited for ${String(Math.round((nowMs - sinceMs) / 1000))} s`;
-      if (world.minCopies === 1) return scene.report(text);
-      ring.isSettling = true;
-      for (const host of ring.hosts.values())
-        void isCheckOk(ring, host).then((isOk) => {
-          if (isOk) scene.report(`${text}, but the check at ${host.name} is OK`);
-        });
+      checkWait(primary, nowMs);
     },
   };
 }

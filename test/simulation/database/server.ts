@@ -2,7 +2,11 @@
 import type { KeeperTask, Wal } from '../../../site/data/postgres/documents/notes.ts';
 import type { Random } from '../../../core/base/random.ts';
 import type { ActionResult, KeeperAction } from '../../../site/data/postgres/decide/actions.ts';
-import type { Inspection, KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
+import type {
+  Inspection,
+  KeeperFacts,
+  SessionFacts,
+} from '../../../site/data/postgres/decide/facts.ts';
 import { type Following } from '../../../site/data/postgres/decide/actions.ts';
 import { NO_STANDBY } from '../../../site/data/postgres/decide/names.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
@@ -161,6 +165,25 @@ const dataOf = (disk: DataDisk, minCopies: number): KeeperFacts['data'] =>
         written: { names: disk.names, slots: '' },
       };
 
+const sessionOf = (process: ServerProcess, disk: DataDisk): SessionFacts => ({
+  names: process.names,
+  isCommitSafe: true,
+  isEnforced: process.isWaiting === (process.names !== ''),
+  waitsForDisk: false,
+  waitingTransaction: process.isWaiting ? (process.commits[0]?.lsn ?? null) : null,
+  recordLsn: process.pausedLsn ?? disk.last.lsn,
+  isReplayHeld: process.pausedLsn !== null,
+  senders: [...process.senders].map(([{ name }, { lsn, replayLsn, isStreaming }]) => ({
+    pid: senderPid(name),
+    name,
+    isStreaming,
+    isAwaited: process.names.split(/\W/).includes(name),
+    hasSlot: false,
+    flushLsn: lsn,
+    replayLsn,
+  })),
+});
+
 export function observeModel(
   world: DatabaseWorld,
   site: DatabaseSite,
@@ -189,24 +212,7 @@ export function observeModel(
       session:
         isLockedOut || process.isRecovering || process.shutdown !== null
           ? null
-          : {
-              names: process.names,
-              isCommitSafe: true,
-              isEnforced: process.isWaiting === (process.names !== ''),
-              waitsForDisk: false,
-              waitingTransaction: process.isWaiting ? (process.commits[0]?.lsn ?? null) : null,
-              recordLsn: process.pausedLsn ?? disk.last.lsn,
-              isReplayHeld: process.pausedLsn !== null,
-              senders: [...process.senders].map(([{ name }, { lsn, replayLsn, isStreaming }]) => ({
-                pid: senderPid(name),
-                name,
-                isStreaming,
-                isAwaited: process.names.split(/\W/).includes(name),
-                hasSlot: false,
-                flushLsn: lsn,
-                replayLsn,
-              })),
-            },
+          : sessionOf(process, disk),
     },
   };
 }

@@ -178,6 +178,10 @@ const wouldDelayMove = (round: PrimaryRound, site: Site, { flushLsn }: WalSender
   );
 };
 
+const isTooSlow = (round: PrimaryRound, site: Site, sender: WalSender): boolean =>
+  (isHoldingCommits(round, site, sender) || wouldDelayMove(round, site, sender)) &&
+  !isNeededCopy(round, site);
+
 /** undefined: the site has no standby that the primary can rely on. */
 function reliableSender(round: PrimaryRound, site: Site, data: Data): WalSender | undefined {
   const [maxLagBytes, { wal }] = [allowedLagOf(round, site), data];
@@ -199,8 +203,7 @@ function reliableSender(round: PrimaryRound, site: Site, data: Data): WalSender 
     maxLagBytes === null
       ? round.server?.session?.isCommitSafe === true
       : wal.end - sender.flushLsn <= maxLagBytes;
-  const isSlow = isHoldingCommits(round, site, sender) || wouldDelayMove(round, site, sender);
-  return isUsable && (!isSlow || isNeededCopy(round, site)) ? sender : undefined;
+  return !isTooSlow(round, site, sender) && isUsable ? sender : undefined;
 }
 
 function needsMark(round: PrimaryRound, ring: RingRecord, site: Site, data: Data): boolean {

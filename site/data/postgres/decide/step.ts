@@ -83,7 +83,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   const { memory } = round;
   remember(round);
   const verdict = verdictOn(round);
-  const { objection, refusal, isFinal } = verdict;
+  const { objection, refusal } = verdict;
   if (objection !== null) round.obstacles.push(objection);
   if ('wal' in facts.data && facts.data.loss)
     round.warnings.push({ code: 'commits-lost', message: facts.data.loss.message });

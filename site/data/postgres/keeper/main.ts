@@ -172,6 +172,22 @@ function allFindings(
   };
 }
 
+/** Returns the function that tells the agent what it needs from a step. */
+function stateWriter(
+  resource: Resource,
+  say: KeeperParts['say'],
+): (state: KeeperState, senders: KeeperStep['awaitedSenders']) => void {
+  let written = { text: '', atMs: 0 };
+  return (state, senders) => {
+    const [text, atMs] = [JSON.stringify([state, senders]), performance.now()];
+    if (text === written.text && atMs - written.atMs < HEARTBEAT_MS) return;
+    writeAwaitedSenders(resource, senders);
+    writeKeeperState(resource, state);
+    if (state.reason !== '') say(state.reason);
+    written = { text, atMs };
+  };
+}
+
 /** Returns the function that makes one step. */
 function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<KeeperStep> {
   const { watched, link, say, poolers, secrets, access } = place;
@@ -179,7 +195,8 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
   const mail = keeperMail(secrets.own, link);
   const setup = { ...resource, resource: resource.id, run: randomUUID() };
   const finished: Outcome[] = [];
-  let [memory, written, codes] = [newKeeperMemory, { text: '', atMs: 0 }, ''];
+  const writeState = stateWriter(resource, say);
+  let [memory, codes] = [newKeeperMemory, ''];
   return async () => {
     const given = { ...mail.read(), intent: intentOf(resource), outcomes: [...finished] };
     const observed = await observeServer(watched, {
@@ -224,14 +241,7 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
     const findings = [...step.report.obstacles, ...warnings];
     for (const { code, message } of findings) if (!codes.includes(code)) say(message, true);
     codes = findings.map(({ code }) => code).join();
-    const state = stateOf(watched, step, observed);
-    const text = JSON.stringify([state, step.awaitedSenders]);
-    if (text !== written.text || nowMs - written.atMs >= HEARTBEAT_MS) {
-      writeAwaitedSenders(resource, step.awaitedSenders);
-      writeKeeperState(resource, state);
-      if (state.reason !== '') say(state.reason);
-      written = { text, atMs: nowMs };
-    }
+    writeState(stateOf(watched, step, observed), step.awaitedSenders);
     if (step.role === 'primary' && 'wal' in observed.data)
       noteOwnTimeline(resource, observed.data, latestTimeline(observed.data.wal).timeline);
     // What a server logs after it has opened says little about a later crash.
@@ -275,6 +285,8 @@ function keepSupervisor(resource: Resource, version: string, say: KeeperParts['s
 const isWanted = (resource: Resource): boolean =>
   readRuntimeFile(resource, 'keeper') === String(process.pid);
 
+const isIdle = (step: KeeperStep | undefined): boolean => step?.isIdle === true;
+
 /** News can wait for the end of that action, or for the next regular step. A step in between would only slow the action down. */
 const isChangingRole = (step: KeeperStep | undefined): boolean =>
   ['start', 'promote'].includes(step?.memory.running.main?.kind ?? '');
@@ -314,15 +326,15 @@ async function keep(resource: Resource): Promise<void> {
   let step = stepper(parts, observeHost);
   while (identityOfFile(resource.pgdata) === data && isWanted(resource)) {
     if (hasNoWork()) return retire(resource);
-    if (await pauseForDemotion(parts, { isIdle: last?.isIdle === true, observeHost, sleep }))
+    if (await pauseForDemotion(parts, { isIdle: isIdle(last), observeHost, sleep }))
       step = stepper(parts, observeHost);
     // News that arrives during the step must end the next pause.
     last = undefined;
     last = await step().catch(
       (thrown: unknown) => void say(`cannot observe the server: ${reasonOf(thrown)}`),
     );
-    if (last?.isIdle && demotionOf(resource) !== null) wake();
-    if (last?.isIdle && isReplaced() && intentOf(resource) !== 'promote') return;
+    if (isIdle(last) && demotionOf(resource) !== null) wake();
+    if (isIdle(last) && isReplaced() && intentOf(resource) !== 'promote') return;
     await sleep(last?.pauseMs ?? RETRY_MS);
   }
 }

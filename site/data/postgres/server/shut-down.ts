@@ -69,7 +69,7 @@ async function askToEnd(server: Server, patienceMs: number, limits: ShutdownLimi
   const areSendersGone = (): boolean => {
     const nowMs = performance.now();
     const { state } = readControl(server);
-    if (state.startsWith('shut down')) writtenMs = Math.min(writtenMs, nowMs);
+    if (state?.startsWith('shut down') === true) writtenMs = Math.min(writtenMs, nowMs);
     const ours = processesTitled(server, new RegExp(`: walsender ${ROLE} `));
     for (const one of processesTitled(server, /: walsender/)) {
       const ownMs = (pids ?? ours).includes(one) ? (limitMs ?? Infinity) : OTHER_SITES_MS;
