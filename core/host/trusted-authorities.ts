@@ -5,10 +5,11 @@ import { rootCertificates } from 'node:tls';
 import { err, ok, type Result } from '../base/problem.ts';
 import { errnoCode, errnoText } from './errno.ts';
 
-/** Where Debian, Red Hat and SUSE keep their store as one file. */
+/** Where Debian, Red Hat and SUSE keep their store as one file. Fedora 44 and RHEL 10 may have only the extracted one. */
 const SYSTEM_STORES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
+  '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
   '/etc/ssl/ca-bundle.pem',
 ];
 
@@ -54,10 +55,11 @@ export const isUntrustedCertificate = (thrown: unknown): boolean =>
 export function trustedAuthorities(
   privatePath: string | null,
   environment: NodeJS.ProcessEnv,
+  root = '',
 ): Result<readonly string[], string> {
   const own = privatePath === null ? ok([]) : readPrivateAuthorities(privatePath);
   if (!own.ok) return own;
   const named = [environment['SSL_CERT_FILE'], environment['NODE_EXTRA_CA_CERTS']];
-  const stores = [...SYSTEM_STORES, ...named].flatMap(storeAt);
+  const stores = [...SYSTEM_STORES.map((path) => root + path), ...named].flatMap(storeAt);
   return ok([...new Set([...own.value, ...stores, ...rootCertificates.flatMap(certificatesIn)])]);
 }
