@@ -1,5 +1,6 @@
 # Two replicas would be one member that votes twice. ReadWriteOncePod lets only one pod have the journal, whatever the replica count.
 # First: kubectl create secret generic booth --from-file=booth.conf --from-file=booth.key
+# Push the image to your registry with its version as the tag, and name it in both lines `image`.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: { name: geobooth-arbitrator }
@@ -23,14 +24,14 @@ spec:
       # Only its owner may read the key, but the files of a secret belong to root.
       initContainers:
         - name: copy-key
-          image: geobooth-arbitrator
+          image: registry.example.com/geobooth-arbitrator:VERSION
           command: [install, -m, '600', /secret/booth.conf, /secret/booth.key, /etc/booth]
           volumeMounts:
             - { name: secret, mountPath: /secret }
             - { name: config, mountPath: /etc/booth }
       containers:
         - name: arbitrator
-          image: geobooth-arbitrator
+          image: registry.example.com/geobooth-arbitrator:VERSION
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
