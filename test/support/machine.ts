@@ -217,6 +217,7 @@ const checks = {
       ? null
       : 'GEOBOOTH_PACEMAKER_CASES names no folder with index.json and the expected plans, see test/README.md',
   compressors: () => needPrograms(['bzip2', 'xz'], 'install bzip2 and xz-utils'),
+  openssl: () => needPrograms(['openssl'], 'install openssl'),
   xmllint: () => needPrograms(['xmllint'], 'install libxml2-utils'),
   ipv6: () =>
     Object.values(networkInterfaces())

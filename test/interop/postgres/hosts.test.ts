@@ -1,5 +1,5 @@
 /** Hosts that differ in what the database needs, with Debian's PostgreSQL and with another version. It types docs/postgresql-hosts.md. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ReportedFinding } from '../../../core/ring/view/explanation.ts';
@@ -208,7 +208,7 @@ describeWith([...needs, 'other-postgresql'], 'hosts with another version and a u
       hosts.write(
         site,
         'etc-systemd-system/shop.service',
-        `[Service]\nEnvironment=PGDATA=${DATA} "WORDS=two words"\nExecStart=${otherPostgres}/postgres -D \${PGDATA}\n`,
+        `[Service]\nEnvironment=PGDATA=${DATA}/ "WORDS=two words" PGPASSWORD=of-a-backup-tool PGHOSTADDR=127.0.0.1\nExecStart=${otherPostgres}/postgres -D \${PGDATA}\n`,
       );
     }
     await asPostgres(
@@ -233,6 +233,43 @@ describeWith([...needs, 'other-postgresql'], 'hosts with another version and a u
     expect(await hosts.say(two, `cat /proc/$(head -n 1 ${DATA}/postmaster.pid)/environ`)).toContain(
       'WORDS=two words\0',
     );
+  });
+
+  test('a delay of the replay is reported as overridden', async () => {
+    await hosts.sql(two, "alter system set recovery_min_apply_delay = '1h'");
+    await untilFindings([/overrides recovery_min_apply_delay/]);
+    await hosts.sql(two, 'alter system reset recovery_min_apply_delay');
+  });
+
+  test('a backup of the standby commits after the statements of the manual', async () => {
+    const page = readFileSync('docs/postgresql-backups.md', 'utf8');
+    const statements = /^```sql\n([^]*?)^```$/m.exec(page)?.[1] ?? '';
+    const copy = '/var/lib/postgresql/copy';
+    await asPostgres(
+      hosts,
+      two,
+      `pg_basebackup -h /run/postgresql -D ${copy} -c fast -N; rm -f ${copy}/standby.signal
+      pg_ctl start -D ${copy} -l ${copy}.log -o "-p 5499 -h ''"
+      commit() { timeout 3 psql -h /run/postgresql -p 5499 -c "insert into plain values ('$1')"; }
+      if commit first; then exit 1; fi
+      psql -h /run/postgresql -p 5499 <<'END'\n${statements}END
+      commit second; pg_ctl stop -D ${copy} -m immediate`,
+      otherPostgres,
+    );
+  });
+
+  test('a server starts without the TLS of geobooth if that no longer loads', async () => {
+    await hosts.sql(two, "alter system set ssl_ca_file = 'absent.crt'");
+    await hosts.say(
+      two,
+      'geo resource disable postgres-db-clone --wait; geo resource enable postgres-db-clone',
+    );
+    await untilTicket(hosts, one, ({ findings }) =>
+      findings.some(({ message }) => /would not start with TLS.*absent/.test(message)),
+    );
+    await hosts.sql(two, 'alter system reset ssl_ca_file');
+    await waitUntil('TLS', async () => (await hosts.sql(two, 'show ssl')) === 'on', PATIENCE);
+    await untilFindings([]);
   });
 
   test('a broken library and a missing locale are named', async () => {

@@ -189,7 +189,12 @@ for (const { name, isDebian, etc, data, create, start } of layouts)
       await hosts.say(one, `test ! -e ${data}.geobooth/tls.conf`);
       expect(await refusal(hosts, one, secure)).toContain(`does not name ${addresses[two]}`);
       await installCertificates(two, addresses[two]);
-      await hosts.sql(two, 'select pg_reload_conf()');
+      const served = `openssl s_client -starttls postgres -connect ${addresses[two]}:5432 </dev/null 2>/dev/null | openssl x509 | cmp - ${TLS}/server.crt`;
+      await waitUntil(
+        'the keeper to load the renewed certificate',
+        async () => (await hosts.run(two, served)).code === 0,
+        PATIENCE,
+      );
       await typeLines(hosts, tlsSection('Use your own authority'));
       await untilSql(two, SENDERS, `${addresses[one]}|t|/CN=geobooth`);
       expect(await hosts.say(one, `cat ${data}.geobooth/service.conf`)).toContain(

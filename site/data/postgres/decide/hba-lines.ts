@@ -2,6 +2,7 @@
  * Decides which lines geobooth puts at the top of pg_hba.conf. They admit the role only from the sites, and shut it out from everywhere
  * else, whatever the later rules allow. They admit nothing that the operator's rules refuse.
  */
+import { RELOAD } from './names.ts';
 import { parseAddress } from '../../../../core/base/address.ts';
 import { parseNetwork, shareIn, type Network } from './networks.ts';
 
@@ -96,4 +97,4 @@ export const refusalText = (role: string, address: string, { line, method }: Hba
   `line ${String(line)} of pg_hba.conf ${method === 'reject' ? 'rejects' : 'demands a client certificate of'} the role ${role} from ${address}`;
 
 export const refusalRemedy = (role: string, address: string): string =>
-  `put this line before it, and reload: "hostssl ${DATABASES.join()} ${role} ${parseNetwork(address)?.text ?? address} scram-sha-256"`;
+  `put this line before it, and ${RELOAD}: "hostssl ${DATABASES.join()} ${role} ${parseNetwork(address)?.text ?? address} scram-sha-256"`;

@@ -7,6 +7,7 @@ import type {
   Lack,
   SortOrder,
 } from '../documents/host.ts';
+import { RELOAD } from './names.ts';
 
 export interface HostFacts {
   /** It is from before a restart until `isChecking` is false. */
@@ -62,6 +63,7 @@ export function differencesOfStandby({ own, primary }: HostRecord): readonly Hos
       : kind !== 'need' || primary?.lacks.includes(id) !== true;
   return [
     ...otherOrders(own, primary),
+    ...unknownOrders(own.profile, primary),
     ...own.lacks.filter(counts).map(differenceOf),
     ...(primary === null ? [] : missingVariables(own.profile, primary)),
     ...otherCertificate(own.profile.certificate, primary?.certificate ?? null),
@@ -111,6 +113,30 @@ function otherOrders(own: HostCheck, primary: HostProfile | null): readonly Host
       },
     ];
   });
+}
+
+/**
+ * A collation that was not measured at both sites never counts as equal. Whether a database that could not be read has any collation is
+ * unknown, so that remains a warning until something suggests a difference.
+ */
+function unknownOrders(own: HostProfile, primary: HostProfile | null): readonly HostDifference[] {
+  const { unmeasured = [], unread = [], orders = {}, sortsWith = own.sortsWith } = primary ?? {};
+  const databases = [...new Set([...(own.unread ?? []), ...unread])];
+  const names = new Set([
+    ...(own.unmeasured ?? []),
+    ...unmeasured,
+    ...Object.keys(orders).filter((name) => own.unread?.[0] !== undefined && !(name in own.orders)),
+  ]);
+  const subjects = [
+    ...[...names].map((name) => `the collation ${name}`),
+    ...(sortsWith === own.sortsWith ? [] : databases.map((name) => `database ${name}`)),
+  ];
+  return subjects.map((subject) => ({
+    id: idOf('unmeasured', subject, own.sortsWith ?? '', sortsWith ?? ''),
+    effect: 'corrupts',
+    problem: `it is unknown whether ${subject} sorts on this host as at the primary, so writes here could corrupt indexes`,
+    remedy: 'correct what keeps the keeper of either site from checking it',
+  }));
 }
 
 /** Values may well differ between sites, so only the names are compared. */
@@ -177,13 +203,12 @@ function otherCertificate(
       id: idOf('certificate', text),
       effect,
       problem: `the server ${text}, so clients that verify it may be locked out`,
-      remedy:
-        'install a certificate that the clients trust, set ssl, ssl_cert_file and ssl_key_file on this host, and reload',
+      remedy: `install a certificate that the clients trust, set ssl, ssl_cert_file and ssl_key_file on this host, and ${RELOAD}`,
     },
   ];
 }
 
-/** The libraries that a server would load if it started now; empty: unknown. */
+/** The libraries that a server would load if it started now; empty: there is none, or no collation needs it. A failed measurement gives `unknown`, which equals no version. */
 export interface Installed {
   readonly libc: string;
   readonly icu: string;

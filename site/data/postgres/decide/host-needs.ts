@@ -1,4 +1,16 @@
 /** Derives from the settings of a server which files, programs and libraries it needs. */
+import type { Lack } from '../documents/host.ts';
+
+/** Each standby takes one and a new copy two. A keeper that finds no other free connection takes one too. */
+export const sendersNeeded = (sites: number): number => Math.max(4, sites + 1);
+
+export const IGNORED_DELAY: Lack = {
+  id: 'delay',
+  kind: 'unknown',
+  problem:
+    'geobooth overrides recovery_min_apply_delay, because a standby must be able to take over at once',
+  remedy: 'remove that setting, and keep a delayed replica outside of the ring',
+};
 
 export interface FileNeed {
   /** The need is met if one of these passes the test. */

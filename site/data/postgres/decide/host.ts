@@ -7,6 +7,7 @@ import {
   type HostDifference,
   type HostFacts,
 } from './host-differences.ts';
+import { sendersNeeded } from './host-needs.ts';
 import type { KeeperFinding, KeeperRound } from './round.ts';
 
 export const CHECKING = 'the keeper is still checking what the databases need from this host';
@@ -36,6 +37,12 @@ export function objectionToHost(round: KeeperRound): KeeperFinding | null {
   const { host, ring, server } = round;
   if (host === undefined || server?.role === 'primary') return null;
   if (ring?.isWaived === true || ring?.isForced === true) return null;
+  const { own, primary } = host.record;
+  if (own === null && (host.failure !== null || Object.keys(primary?.orders ?? {}).length > 0))
+    return {
+      code: 'database-differs',
+      message: `the collations of this host have not been compared with those of the primary, because ${host.failure ?? 'no check has ended'}`,
+    };
   const found = unaccepted(host, false).find(({ effect }) => effect === 'corrupts');
   return found === undefined ? null : findingOf(round, found);
 }
@@ -83,7 +90,14 @@ export function refusalOfRestart(round: KeeperRound): string | null {
 }
 
 function findOwnTroubles(round: KeeperRound, host: HostFacts): void {
-  const { warnings, setup } = round;
+  const { warnings, setup, ring, inspection } = round;
+  const sites = 1 + (ring?.others.filter(({ isRemoved }) => !isRemoved).length ?? 0);
+  // The configuration omits a value that is the default of PostgreSQL.
+  if (Number(inspection?.configuration?.settings['max_wal_senders'] ?? 10) < sendersNeeded(sites))
+    warnings.push({
+      code: 'database-misconfigured',
+      message: `max_wal_senders is too low to copy the data to one of ${String(sites)} sites; raise it to at least ${String(sendersNeeded(sites))}`,
+    });
   const message = host.isChecking ? null : refusalOfRestart(round);
   if (message !== null) warnings.push({ code: 'database-differs', message });
   if (host.failure !== null)
@@ -105,9 +119,11 @@ export function hostBeforeMove(
   move: string,
 ): { readonly state: 'busy' | 'failed'; readonly text: string } | null {
   const { host } = round;
-  if (host === undefined || host.failure !== null) return null;
+  if (host === undefined) return null;
   if (host.checkedFor !== move)
     return { state: 'busy', text: 'checks what the databases need from its host' };
+  if (host.failure !== null)
+    return { state: 'failed', text: `cannot check its host: ${host.failure}` };
   const found = unaccepted(host, false).find(({ effect }) => effect !== 'doubt');
   return found === undefined
     ? null

@@ -25,3 +25,6 @@ export function isAwaitedIn(setting: string, name: string): boolean {
   const names = [...(setting.match(/geobooth_\w+/g) ?? [])];
   return setting === NO_STANDBY || (names.includes(name) && setting === waitingForAll(names));
 }
+
+/** For remedies. The usual ways, through systemd or pg_ctlcluster, are disabled. */
+export const RELOAD = 'run "SELECT pg_reload_conf()" there';

@@ -33,6 +33,12 @@ export const HostProfile = Type.Object({
   has: texts,
   /** For each collation on which an index depends, by a name such as `libc en_US.UTF-8 (UTF8)`. */
   orders: Type.Record(text, SortOrder),
+  /** The collations of indexes whose measurement has failed. Absent before 0.14.0, like the next two. */
+  unmeasured: Type.Optional(texts),
+  /** Some of the databases whose catalogs could not be read. */
+  unread: Type.Optional(texts),
+  /** The versions of the libraries that sort, such as `glibc 2.36, ICU 72`. */
+  sortsWith: Type.Optional(text),
   /** null: TLS is off. */
   certificate: Type.Union([Certificate, Type.Null()]),
   /** The names of the variables that the server gets. */

@@ -4,7 +4,7 @@ import type { Resource } from '../agent/resource.ts';
 import { addressesOfSites, networksOf } from '../decide/access-policy.ts';
 import { refusalRemedy, refusalText, type Admission } from '../decide/hba-lines.ts';
 import { idOf } from '../decide/host-differences.ts';
-import { slotName } from '../decide/names.ts';
+import { RELOAD, slotName } from '../decide/names.ts';
 import type { AccessPolicy, StoredAccess } from '../documents/access.ts';
 import type { Lack } from '../documents/host.ts';
 import {
@@ -18,6 +18,7 @@ import type { SqlConnection } from '../server/connection.ts';
 import { reasonOf } from '../server/failure.ts';
 import { findFiles } from '../server/host-probe.ts';
 import {
+  obstacleToTls,
   provideCertificate,
   tlsSettingsFile,
   usesOwnCertificate,
@@ -58,6 +59,7 @@ export async function offerTls(site: RunningSite): Promise<AccessRules> {
   const found = await readAccessRules(resource, connection);
   const { operatorFiles, runningCertificate } = found;
   if (operatorFiles === null) {
+    if (!usesOwnCertificate(resource) && (await obstacleToTls(resource)) !== null) return found;
     if (!provideCertificate(resource) && runningCertificate !== null) return found;
     say('switch TLS on with a certificate of geobooth');
     addIncludes(resource);
@@ -79,19 +81,34 @@ export const accessLack = (problem: string, remedy: string): Lack => ({
   remedy,
 });
 
+/** The time of the change has whole seconds. A file that the server cannot examine is reported by the check of the host. */
+const IS_RENEWED = `select bool_or(change between pg_conf_load_time() - interval '1 s' and now() - interval '1 s')
+  from unnest('{ssl_cert_file,ssl_key_file,ssl_ca_file,ssl_crl_file}'::text[]) name, pg_stat_file(nullif(current_setting(name), ''), true)`;
+
+/** The hooks that renew a certificate cannot reload the server through its unit or Debian's scripts, which geobooth has disabled. */
+async function loadRenewed(site: RunningSite): Promise<void> {
+  if ((await site.connection.run(IS_RENEWED).catch(() => false)) !== true) return;
+  site.say('reload the server, because its files for TLS have changed');
+  await reload(site);
+}
+
 async function lacksOfTls(
-  { resource, host }: RunningSite,
+  site: RunningSite,
   found: AccessRules,
   { tls }: AccessPolicy,
 ): Promise<Lack[]> {
+  const { resource, host } = site;
   if (found.runningCertificate === null)
     return [
       accessLack(
         'the server has no TLS',
-        `set ssl = on with a certificate, or let the owner of the server change ${resource.config}`,
+        (await obstacleToTls(resource)) ??
+          `set ssl = on with a certificate, or let the owner of the server change ${resource.config}`,
       ),
     ];
   const ofFiles = faultsOfCertificates(resource.owner, serverTlsOf(resource, found, host), tls);
+  const isOfOperator = found.operatorFiles !== null;
+  if (isOfOperator && !ofFiles.some(({ isFatal }) => isFatal)) await loadRenewed(site);
   const isLoginDue = ofFiles.length === 0 && (tls.ca ?? tls.cert) !== undefined;
   const ofLogin = isLoginDue ? await faultOfOwnLogin(resource, host) : null;
   return (ofLogin === null ? ofFiles : [ofLogin]).map(({ problem, remedy, isFatal }) =>
@@ -167,7 +184,7 @@ export async function enforceAccess(
       lacks.push(
         accessLack(
           `${failure}, and may not admit ${address}`,
-          `put these lines at its top, and reload: ${lines.map((line) => `"${line}"`).join(', ')}`,
+          `put these lines at its top, and ${RELOAD}: ${lines.map((line) => `"${line}"`).join(', ')}`,
         ),
       );
   }

@@ -53,13 +53,23 @@ function serviceText(resource: Resource, following: Following | null): string {
   return Buffer.from(`[geobooth]\n${lines.join('')}\n`).toString('latin1');
 }
 
+/**
+ * libpq takes what the service omits from the environment of the server, where PGPASSWORD may be set for a backup tool. With an empty
+ * password, it reads the password file. These lines come after the empty one, so that they are no reason to connect again.
+ */
+const NOT_INHERITED = 'password=\nhostaddr=\ntarget_session_attrs=any\n\n';
+
 /** The server reads this file instead of its owner's, whose services therefore follow. */
 export function writeService(resource: Resource, following: Following | null): void {
   const ofOwner =
     readAsOwner(resource.owner, join(accountOf(resource).homedir, '.pg_service.conf'), {
       mayBeLink: true,
     }) ?? '';
-  writeAsOwner(resource.owner, serviceFile(resource), serviceText(resource, following) + ofOwner);
+  writeAsOwner(
+    resource.owner,
+    serviceFile(resource),
+    serviceText(resource, following) + NOT_INHERITED + ofOwner,
+  );
 }
 
 export function followingOf(server: Server, isOld: boolean): Following | null {

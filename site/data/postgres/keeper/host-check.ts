@@ -5,6 +5,7 @@ import { idOf, someOf } from '../decide/host-differences.ts';
 import {
   dictionaryFiles,
   filesIn,
+  IGNORED_DELAY,
   librariesIn,
   libraryPaths,
   plainLibraryName,
@@ -12,6 +13,7 @@ import {
   type LibraryNeed,
 } from '../decide/host-needs.ts';
 import type { Visit } from '../decide/host-schedule.ts';
+import { RELOAD } from '../decide/names.ts';
 import { accessOf } from '../decide/own-access.ts';
 import type { Resource } from '../agent/resource.ts';
 import type { SqlConnection } from '../server/connection.ts';
@@ -23,7 +25,8 @@ import { passwordFile, reloadServer, ROLE, setOwnLines } from '../server/replica
 import { formatsOf, unknownVersionText } from '../server/versions.ts';
 import { ownSecrets } from './own-secrets.ts';
 import type { DatabaseNeeds, ServerNeeds } from './host-catalog.ts';
-import { faultOfLibrary, findFiles, readCertificate } from '../server/host-probe.ts';
+import { isOn } from '../server/access-rules.ts';
+import { faultOfLibrary, findFiles, readCertificate, UNEXAMINED } from '../server/host-probe.ts';
 import { accessLack } from './enforce-access.ts';
 
 export interface VisitedDatabase extends Visit {
@@ -40,6 +43,7 @@ export interface CheckInput {
   readonly databases: readonly VisitedDatabase[];
   readonly inherited: Inherited;
   readonly primary: HostProfile | null;
+  readonly sortsWith: string;
   /** Earlier results for the libraries, which take long to examine. */
   readonly libraryFaults: Map<string, string | null>;
 }
@@ -139,30 +143,40 @@ async function lackOfLibrary(
   return [
     {
       id: idOf('library', plain, fault),
-      kind: 'need',
+      kind: fault.startsWith(UNEXAMINED) ? 'unknown' : 'need',
       problem: `the library ${plain}, needed by ${neededBy}, ${fault}`,
-      remedy: 'install its package in the same version as at the other sites',
+      remedy: fault.startsWith(UNEXAMINED)
+        ? 'install ldd and grep'
+        : 'install its package in the same version as at the other sites',
     },
   ];
 }
 
 function collationsIn({ databases }: CheckInput): Pick<HostCheck, 'uses' | 'lacks'> & {
   readonly orders: Record<string, SortOrder>;
+  readonly unmeasured: string[];
 } {
   const all = databases.flatMap(({ name: database, needs }) =>
     (needs?.collations ?? []).map((one) => ({ ...one, database })),
   );
-  const found: ReturnType<typeof collationsIn> = { orders: {}, uses: {}, lacks: [] };
+  const found: ReturnType<typeof collationsIn> = {
+    orders: {},
+    unmeasured: [],
+    uses: {},
+    lacks: [],
+  };
   for (const group of grouped(all, ({ name }) => name)) {
     const [{ name, order }, indexed] = [group[0], group.filter(({ isIndexed }) => isIndexed)];
-    if (typeof order === 'string')
+    if ('failure' in order) {
+      const { failure, isMissing } = order;
       found.lacks.push({
         id: idOf('locale', name),
-        kind: 'need',
-        problem: `the collation ${name} of database ${someOf(group.map(({ database }) => database))} does not work on this host (${order})`,
-        remedy: 'install that locale, and restart the server',
+        kind: isMissing ? 'need' : 'unknown',
+        problem: `the collation ${name} of database ${someOf(group.map(({ database }) => database))} ${isMissing ? 'does not work' : 'cannot be measured'} on this host (${failure})`,
+        remedy: isMissing ? 'install that locale, and restart the server' : 'correct that error',
       });
-    else if (indexed.length > 0) {
+      if (!isMissing && indexed.length > 0) found.unmeasured.push(name);
+    } else if (indexed.length > 0) {
       const outdated = indexed.filter(({ recorded }) => ![order.version, ''].includes(recorded));
       const named = outdated.length > 0 ? outdated : indexed;
       found.orders[name] = order;
@@ -174,6 +188,9 @@ function collationsIn({ databases }: CheckInput): Pick<HostCheck, 'uses' | 'lack
   }
   return found;
 }
+
+/** The profile is part of every note. */
+const UNREAD_MAX = 5;
 
 /** Without `access`, which `checkAccess` adds. */
 export async function checkHost(input: CheckInput): Promise<Omit<HostCheck, 'icu'>> {
@@ -192,7 +209,7 @@ export async function checkHost(input: CheckInput): Promise<Omit<HostCheck, 'icu
   // Any other word of a command may be a secret, and is not stored.
   const isNeeded = (need: FileNeed): boolean =>
     !need.isGuess || input.primary?.has.includes(idOfFile(need)) === true;
-  const { orders, uses, lacks } = collationsIn(input);
+  const { orders, unmeasured, uses, lacks } = collationsIn(input);
   for (const [index, need] of libraries.entries())
     lacks.push(...(await lackOfLibrary(input, need, found[files.length + index] ?? null)));
   lacks.push(
@@ -202,15 +219,23 @@ export async function checkHost(input: CheckInput): Promise<Omit<HostCheck, 'icu
       ({ id }) => id,
     ).map(([first]) => first),
     ...unknownVersion(needs),
+    ...(/[1-9]/.test(settingIn(needs, 'recovery_min_apply_delay')) ? [IGNORED_DELAY] : []),
     ...ownVariables(resource).faults.slice(0, 1).map(lackOfVariable),
   );
-  const certificate = /^(?:on|true|yes|1)$/i.test(settingIn(needs, 'ssl'))
+  const certificate = isOn(settingIn(needs, 'ssl'))
     ? await readCertificate(resource, resolve(resource.pgdata, settingIn(needs, 'ssl_cert_file')))
     : null;
   const profile = {
     lacks: lacks.filter(({ kind }) => kind === 'need').map(({ id }) => id),
     has: files.filter(({ isGuess }, index) => isGuess && found[index] !== null).map(idOfFile),
     orders,
+    unmeasured,
+    unread: databases
+      .filter(({ needs: own, lack }) => (lack === null ? own === null : lack.kind === 'unknown'))
+      .map(({ name }) => name)
+      .toSorted()
+      .slice(0, UNREAD_MAX),
+    sortsWith: input.sortsWith,
     certificate,
     variables: Object.keys(inherited.variables).toSorted(),
     plugins: needs.plugins,
@@ -242,7 +267,7 @@ function checkRules(resource: Resource, needs: ServerNeeds, say: (text: string) 
   const [file, access] = [settingIn(needs, 'hba_file'), accessOf(needs.rules, ROLE)];
   // A file with errors is reported elsewhere, and may be half written.
   if (access === 'allowed' || needs.hasRuleErrors) return [];
-  const remedy = `put these lines at its top, also in your configuration management, and reload: ${HBA_LINES.map((line) => `"${line}"`).join(' and ')}`;
+  const remedy = `put these lines at its top, also in your configuration management, and ${RELOAD}: ${HBA_LINES.map((line) => `"${line}"`).join(' and ')}`;
   if (access === 'hidden')
     return [accessLack(`a rule in ${file} rejects the role ${ROLE}`, remedy)];
   try {

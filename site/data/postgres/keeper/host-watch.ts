@@ -40,6 +40,8 @@ interface ServerRun {
   readonly visits: Map<string, VisitedDatabase>;
   readonly orders: Map<string, SortOrder>;
   readonly libraryFaults: Map<string, string | null>;
+  /** What was installed at the first check. */
+  sortsWith: string | null;
   librariesMs: number;
   checkedMs: number;
   isChecked: boolean;
@@ -51,6 +53,7 @@ const runOf = (pid: number | null): ServerRun => ({
   visits: new Map(),
   orders: new Map(),
   libraryFaults: new Map(),
+  sortsWith: null,
   librariesMs: performance.now(),
   checkedMs: -Infinity,
   isChecked: false,
@@ -245,7 +248,12 @@ async function check(
     run.librariesMs = atMs;
   }
   const inherited = inheritedBy(resource);
+  if (run.sortsWith === null) {
+    watch.installed = await findInstalled(resource, { inherited });
+    run.sortsWith = `glibc ${watch.installed.libc}, ICU ${watch.installed.icu}`;
+  }
   const { lacks, ...own } = await checkHost({
+    sortsWith: run.sortsWith,
     resource,
     needs,
     inherited,
@@ -270,10 +278,9 @@ async function noteResult(
   run.pendingVariables = Object.entries(variables).flatMap(([name, value]) =>
     running === null || running.get(name) === value ? [] : name,
   );
-  const isDue =
-    !run.isChecked || performance.now() - watch.installedMs >= LIBRARIES_EVERY_MS.standby;
   run.isChecked = true;
-  if (isDue) await noteInstalled(watch);
+  if (performance.now() - watch.installedMs >= LIBRARIES_EVERY_MS.standby)
+    await noteInstalled(watch);
 }
 
 /** pg_hba.conf or the rights of the keeper are at fault, so clients may well get in. */
@@ -290,7 +297,9 @@ function lackOfDatabase(name: string, thrown: unknown): Lack | null {
       id: idOf('unchecked', name),
       kind: 'unknown',
       problem: `the keeper cannot check what database ${name} needs from this host (${why})`,
-      remedy: 'let the owner of the server log in to it over the local socket',
+      remedy: isOnlyForKeeper(thrown)
+        ? 'let the owner of the server log in to it over the local socket'
+        : 'correct that error if it persists',
     };
   return {
     id: idOf('database', name),
@@ -313,9 +322,9 @@ async function visit(
     const needs = await readDatabaseNeeds(resource, { database: name, major }, run.orders);
     const isNoisy = needs.collations.some(
       ({ recorded, order, isDefault }) =>
-        isDefault && typeof order !== 'string' && ![order.version, ''].includes(recorded),
+        isDefault && 'version' in order && ![order.version, ''].includes(recorded),
     );
-    const hasFailed = needs.collations.some(({ order }) => typeof order === 'string');
+    const hasFailed = needs.collations.some(({ order }) => 'failure' in order);
     return { ...common, needs, lack: null, isNoisy, hasFailed };
   } catch (thrown) {
     const before = run.visits.get(key);

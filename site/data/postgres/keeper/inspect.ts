@@ -12,6 +12,7 @@ import {
   readControl,
   type ControlDetails,
 } from '../server/control-file.ts';
+import { usesOwnCertificate } from '../server/own-certificate.ts';
 import { runAsOwner } from '../server/programs.ts';
 import { type Server, sqlText } from '../server/server.ts';
 import { isSegment, segmentLsn, walFiles } from '../server/wal-files.ts';
@@ -114,9 +115,9 @@ function configurationOf({ settings, clientRules }: Catalog): Configuration {
   };
 }
 
-/** Only an unlogged relation has an initialisation fork. The files show that for all databases, and without a server. */
-async function hasUnloggedTables({ owner, pgdata }: Server): Promise<boolean> {
-  const { stdout } = await runAsOwner(owner, [
+/** Only an unlogged relation has an initialisation fork. The files show that for all databases, and without a server. null: the search has failed. */
+async function hasUnloggedTables({ owner, pgdata }: Server): Promise<boolean | null> {
+  const { code, stdout } = await runAsOwner(owner, [
     'find',
     '-L',
     join(pgdata, 'base'),
@@ -126,7 +127,7 @@ async function hasUnloggedTables({ owner, pgdata }: Server): Promise<boolean> {
     '-print',
     '-quit',
   ]);
-  return stdout !== '';
+  return stdout !== '' || (code === 0 ? false : null);
 }
 
 export interface Inspected extends Inspection {
@@ -159,12 +160,12 @@ function unloggedWatch(server: Server): (target: InspectionTarget) => Promise<bo
     const startedMs = performance.now();
     const isFound = await hasUnloggedTables(server);
     last = {
-      isFound,
-      lsn,
+      isFound: isFound ?? last.isFound,
+      lsn: isFound === null ? -1 : lsn,
       dueMs:
         startedMs + Math.min(UNLOGGED_EVERY_MS, (performance.now() - startedMs) / SEARCH_SHARE),
     };
-    return isFound;
+    return last.isFound;
   };
 }
 
@@ -209,7 +210,8 @@ export function inspector(
       const [configError, found] = known
         ? [known.configError, known.commands]
         : await Promise.all([
-            errorInConfiguration(server),
+            // A start withdraws the TLS of geobooth if that does not load.
+            errorInConfiguration(server, usesOwnCertificate(server) ? { ssl: 'off' } : {}),
             configuredCommands(server).catch(() => commands),
           ]);
       commands = found;

@@ -163,7 +163,7 @@ async function useArchive(
 }
 
 const HURRY = `select case when pg_is_wal_replay_paused() then pg_wal_replay_resume() end, (select count(pg_terminate_backend(pid)) from pg_stat_activity
-  where backend_type = 'client backend' and application_name <> 'geobooth' and xact_start is not null
+  where backend_type = 'client backend' and not (application_name = 'geobooth' and usename in (session_user, 'geobooth')) and xact_start is not null
     and exists (select from pg_stat_activity where ${IS_CONFLICT})) where pg_is_in_recovery()`;
 
 async function maintain(parts: KeeperParts, action: KeeperAction): Promise<ActionResult> {

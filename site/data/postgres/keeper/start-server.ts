@@ -18,6 +18,7 @@ import {
   asOwner,
   makeAsOwner,
   openAsOwner,
+  removeDurably,
   writeAsOwner,
 } from '../../../../core/host/owned-files.ts';
 import { spawnAsOwner } from '../server/programs.ts';
@@ -54,7 +55,11 @@ import { CONNINFO, writeService } from './following.ts';
 import { removeStaleLocks } from './stale-locks.ts';
 import { isHistory, timelineOf, walFiles } from '../server/wal-files.ts';
 import { inheritedBy } from '../server/environment.ts';
-import { tlsSettingsFile, usesOwnCertificate } from '../server/own-certificate.ts';
+import {
+  provideCertificate,
+  tlsSettingsFile,
+  usesOwnCertificate,
+} from '../server/own-certificate.ts';
 
 export const asOptions = (settings: readonly string[]): readonly string[] =>
   settings.flatMap((one) => ['-c', one]);
@@ -82,8 +87,26 @@ const LEFTOVERS_MS = 5000;
 /** For this long, only the titles of its processes are checked, which needs no change of the user. */
 const USUAL_START_MS = 500;
 
-/** Resolves when the server has begun its recovery. Throws if it has ended before that. */
-export async function startServer(
+class FailedStart extends PostgresFailure {}
+
+/**
+ * Resolves when the server has begun its recovery. Throws if it has ended before that. The TLS that geobooth has switched on must not keep
+ * a server down, as after the loss of its `ssl_ca_file`. The keeper switches it on again once that works.
+ */
+export async function startServer(...start: Parameters<typeof startOnce>): Promise<StartedServer> {
+  const [resource] = start;
+  return startOnce(...start).catch((thrown: unknown) => {
+    if (!(thrown instanceof FailedStart) || !usesOwnCertificate(resource)) throw thrown;
+    removeDurably(resource.owner, tlsSettingsFile(resource));
+    return startOnce(...start).catch((again: unknown) => {
+      provideCertificate(resource);
+      addIncludes(resource);
+      throw again;
+    });
+  });
+}
+
+async function startOnce(
   resource: Resource,
   { data, details }: { readonly data: Data; readonly details: ControlDetails },
   { waiting, slot }: Extract<KeeperAction, { kind: 'start' }>,
@@ -141,7 +164,7 @@ export async function startServer(
   );
   const complaint = (): string => complaintSince(resource, logStart);
   if (hasEnded() && !isAbove(await controlDetails(resource), details.limits))
-    throw new PostgresFailure(`the server does not start: ${complaint()}`);
+    throw new FailedStart(`the server does not start: ${complaint()}`);
   return { pid: child.pid, details, complaint };
 }
 

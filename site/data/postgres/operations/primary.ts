@@ -5,7 +5,7 @@ import type { PostgresOffer, SharedSecret } from '../../../../core/api/postgres-
 import { bytesOfSize } from '../../../../core/base/byte-size.ts';
 import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
 import { requestOwnTicket } from '../../any-kind/own-site.ts';
-import { SENDERS_MIN } from '../server/configuration.ts';
+import { sendersNeeded } from '../decide/host-needs.ts';
 import { type PostgresRecord, writeRecord } from '../server/record.ts';
 import { STANDBY_SIGNAL, configured, hasFile, postmasterOf, waitFor } from '../server/server.ts';
 import { sql } from '../server/connection.ts';
@@ -143,7 +143,7 @@ async function setUpSteps(
   }));
   if (left !== null && postmasterOf(server) === null)
     return resumption.map((step) => ({ ...step, endsRound: true }));
-  await checkPrimary(server, maxLag === undefined, isForced);
+  await checkPrimary(server, maxLag === undefined, isForced, database.copies.sites.length);
   const access = await firstAccess(database, server, wish);
   warnOfLostVariables(database, server);
   const secret = left === null ? await firstSecret(database) : secretIn(left.offer);
@@ -154,7 +154,7 @@ async function setUpSteps(
   const record: PostgresRecord = {
     offer,
     pgdata: server.pgdata,
-    starter: left?.starter ?? starterOf(server),
+    starter: left?.starter ?? starterOf(database, server),
   };
   const start = promoteStep(database, server);
   const revoke = async (): Promise<void> => void must(await requestOwnTicket(database, 'revoke'));
@@ -245,17 +245,22 @@ export async function checkPrimary(
   server: FoundServer,
   isSynchronous: boolean,
   isForced = false,
+  sites = 2,
 ): Promise<void> {
   if (formatsOf(server.version) === null && !isForced)
     throw new PostgresFailure(
       `${unknownVersionText(server.version)}; upgrade geobooth, or take that risk: geo postgres primary TICKET --force`,
     );
-  await checkServer(server, isSynchronous);
+  await checkServer(server, isSynchronous, sendersNeeded(sites));
   await refuseLostSettings(server);
   await checkListening(server);
 }
 
-async function checkServer(server: FoundServer, isSynchronous: boolean): Promise<void> {
+async function checkServer(
+  server: FoundServer,
+  isSynchronous: boolean,
+  sendersMin: number,
+): Promise<void> {
   if (postmasterOf(server) === null)
     throw new PostgresFailure(`the server in ${server.pgdata} is not running; start it first`);
   const names = [
@@ -281,7 +286,9 @@ async function checkServer(server: FoundServer, isSynchronous: boolean): Promise
     );
   const wanted = [
     ...(level === 'minimal' ? ['wal_level = replica'] : []),
-    ...(Number(senders) < SENDERS_MIN ? ['max_wal_senders = 10'] : []),
+    ...(Number(senders) < sendersMin
+      ? [`max_wal_senders = ${String(Math.max(10, sendersMin))}`]
+      : []),
     ...(fsync === 'on' ? [] : ['fsync = on']),
     ...(fullPages === 'on' ? [] : ['full_page_writes = on']),
     ...(isSynchronous && !['on', 'remote_apply'].includes(commit)

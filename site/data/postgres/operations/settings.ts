@@ -2,7 +2,8 @@
 import type { ActionResult } from '../decide/actions.ts';
 import type { KeeperNote, SharedSettings } from '../documents/notes.ts';
 import type { SettingsTask } from '../server/change-settings.ts';
-import { hostSettings, isManagedSetting, SENDERS_MIN } from '../server/configuration.ts';
+import { sendersNeeded } from '../decide/host-needs.ts';
+import { hostSettings, isManagedSetting } from '../server/configuration.ts';
 import { limitNames } from '../server/control-file.ts';
 import type { SettingChanges } from '../server/replication-settings.ts';
 import { PostgresFailure, problemsIn } from '../server/failure.ts';
@@ -81,6 +82,11 @@ export function changeSettings(
     survey: async (): Promise<SettingsSurvey> => {
       const keepers = await open();
       const all = keepers.sites.map(({ site }) => site);
+      if (Number(changes['max_wal_senders'] ?? Infinity) < sendersNeeded(all.length))
+        throw new PostgresFailure(
+          `cannot set max_wal_senders: ${String(all.length)} sites need at least ${String(sendersNeeded(all.length))}`,
+          'postgres-settings',
+        );
       reached = (await Promise.all(all.map((site) => checkAt(keepers, site, changes)))).filter(
         (one) => one !== null,
       );
@@ -172,7 +178,7 @@ function refusalOf(name: string, value: string): string | null {
     return 'it belongs to one host, so set it in postgresql.conf there';
   const isFatal =
     (name === 'wal_level' && /^minimal$/i.test(value)) ||
-    (name === 'max_wal_senders' && Number(value) < SENDERS_MIN);
+    (name === 'max_wal_senders' && Number(value) < sendersNeeded(2));
   return isFatal ? 'replication would not work with that value' : null;
 }
 

@@ -59,7 +59,7 @@ export async function firstAccess(
   );
   // The other nodes and translated addresses are unknown yet, so the address of a site may be one that it never uses.
   const used = isPacemaker === true || policy.networks.length > 0 ? [] : others;
-  const obstacle = obstacleToPolicy(server, found, { policy, host, used });
+  const obstacle = await obstacleToPolicy(server, found, { policy, host, used });
   if (obstacle !== null) throw new PostgresFailure(obstacle, 'postgres-settings');
   return { policy, sites: {} };
 }

@@ -6,6 +6,7 @@ import { keyringIn, type Keyring } from '../documents/secrets.ts';
 import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
 import { routes } from '../../../../core/api/routes.ts';
 import { readCopies } from '../../../../core/client/ask-copies.ts';
+import { IGNORED_DELAY } from '../decide/host-needs.ts';
 import { connectToSite, type SqlConnection, using } from '../server/connection.ts';
 import { readControl } from '../server/control-file.ts';
 import { readAsOwner, removeAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
@@ -98,7 +99,11 @@ async function standbyWork(database: LocalDatabase, options: StandbyOptions): Pr
     !(options.replacesData && (await faultOfOwnData(database)) !== null);
   const fetchAgain = async (): Promise<Keyring> => keyringIn(await fetchOffer(database, holder));
   const primary = { ...database, at: holder, secrets: { keyring: keyringIn(offer), fetchAgain } };
-  const wanted = { offer, pgdata: server.pgdata, starter: record?.starter ?? starterOf(server) };
+  const wanted = {
+    offer,
+    pgdata: server.pgdata,
+    starter: record?.starter ?? starterOf(database, server),
+  };
   const standby = { ...options, server, primary, record: wanted, isSetUp };
   const steps = isSetUp
     ? [...passwordSteps(server, offer.password), ...(await upgradeSteps(database))]
@@ -191,6 +196,8 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
     const isBackup = await checkAdoption(standby, () =>
       connectToSite({ ...login, isReplication: true }, host),
     );
+    if ((await configured(server, 'recovery_min_apply_delay').catch(() => '0')) !== '0')
+      database.warn(`${IGNORED_DELAY.problem}; this server will replay all WAL that it holds back`);
     return [
       ...stopSteps(database, standby),
       ...(isBackup ? configuration : []),

@@ -7,7 +7,9 @@ import { mustRun, ownFolder, postmasterOf, processFile } from '../server/server.
 import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import { askTool } from '../../../../core/host/system-tool.ts';
+import { findUnit } from '../server/environment.ts';
 import type { FoundServer } from './find-server.ts';
+import type { LocalDatabase } from './host-steps.ts';
 import { editAsOwner, type Edit } from '../server/edit-configuration.ts';
 import { recordOwner, forgetOwner } from '../../../../core/host/recorded-owner.ts';
 
@@ -24,7 +26,7 @@ function mustSystemctl(...args: readonly string[]): void {
   if (code !== 0) throw new PostgresFailure(`systemctl ${args.join(' ')} failed: ${said}`);
 }
 
-export function starterOf(server: FoundServer): Starter {
+export function starterOf({ warn }: LocalDatabase, server: FoundServer): Starter {
   const path = join(dirname(server.config), 'start.conf');
   const startConf =
     server.debian === null
@@ -35,6 +37,10 @@ export function starterOf(server: FoundServer): Starter {
     : server.debian === null
       ? unitOf(server)
       : `postgresql@${server.debian}.service`;
+  if (unit === null && hasSystemd())
+    warn(
+      `no systemd unit was found that starts the server in ${server.pgdata}; if a unit or a script does, disable it, because it could start a second primary`,
+    );
   return {
     startConf,
     unit,
@@ -42,18 +48,18 @@ export function starterOf(server: FoundServer): Starter {
   };
 }
 
-/** The unit whose main process is the server, or a usual one that names its data directory. */
+/** The unit whose main process is the server, or one that names its data directory. */
 function unitOf(server: FoundServer): string | null {
   const pid = postmasterOf(server)?.pid ?? process.pid;
   const running = /([^/\n]+\.service)$/m.exec(processFile(pid, 'cgroup'))?.[1];
-  const isOfServer = (unit: string): boolean => {
-    const words = systemctl('show', '--property=MainPID,Environment', unit).stdout.split(
-      /\s|Environment=/,
-    );
-    return words.includes(`MainPID=${String(pid)}`) || words.includes(`PGDATA=${server.pgdata}`);
-  };
-  const usual = [`postgresql-${String(server.version)}.service`, 'postgresql.service'];
-  return [...(running === undefined ? [] : [running]), ...usual].find(isOfServer) ?? null;
+  const shown = (unit: string): string =>
+    systemctl('show', '--property=MainPID,Environment', unit).stdout.replace(/^Environment=$/m, '');
+  return running !== undefined &&
+    shown(running)
+      .split('\n')
+      .includes(`MainPID=${String(pid)}`)
+    ? running
+    : findUnit(server, String(server.version), shown);
 }
 
 const editStartConf = ({ owner }: FoundServer, path: string, edit: Edit): void =>

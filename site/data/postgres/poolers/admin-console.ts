@@ -61,7 +61,7 @@ export function adminConsole(pooler: Pooler, owner: FileOwner): AdminConsole {
     return client;
   };
   const open = (): Promise<Client> => {
-    if (pooler.tls !== undefined) return connect(tlsOptions(owner, pooler.tls));
+    if (pooler.tls !== undefined) return connect(tlsOptions(owner, pooler.tls, pooler.host));
     return pooler.host.startsWith('/') ? connect(false) : preferringTls(connect);
   };
   const run: AdminConsole['run'] = async (command, limitMs = ANSWER_MS) => {

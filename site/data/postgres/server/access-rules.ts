@@ -14,7 +14,7 @@ import type { AccessPolicy } from '../documents/access.ts';
 import { faultsOfCertificates, type ServerTls } from './check-certificates.ts';
 import { rowOf, type SqlConnection } from './connection.ts';
 import { PostgresFailure } from './failure.ts';
-import { certificateFile, tlsSettingsFile } from './own-certificate.ts';
+import { certificateFile, obstacleToTls, tlsSettingsFile } from './own-certificate.ts';
 import { isOwnLine, ROLE } from './replication-settings.ts';
 import { sqlText, type Server } from './server.ts';
 
@@ -37,7 +37,7 @@ const Answer = Type.Object({
   settings: Type.Record(text, text),
   /** Empty: TLS is off. */
   runningCertificate: text,
-  verifiesClients: flag,
+  clientAuthority: text,
 });
 
 /** From version 16 on, a name that begins with a slash is a regular expression. The keyword `all` does not match replication. */
@@ -57,7 +57,7 @@ select (select coalesce(json_agg(one), '[]') from (select coalesce(to_jsonb(rule
   (select coalesce(json_object_agg(lower(name), setting order by seqno), '{}') from pg_file_settings
     where lower(name) in ('ssl', 'ssl_cert_file', 'ssl_key_file') and setting is not null and sourcefile <> ${sqlText(tlsSettingsFile(server))}) settings,
   case when current_setting('ssl')::bool then current_setting('ssl_cert_file') else '' end "runningCertificate",
-  current_setting('ssl_ca_file') <> '' "verifiesClients"`;
+  current_setting('ssl_ca_file') "clientAuthority"`;
 
 export const isOn = (value: string | null | undefined): boolean =>
   /^(?:on|t(?:r(?:ue?)?)?|y(?:es?)?|1)$/i.test(value ?? '');
@@ -74,7 +74,7 @@ export interface AccessRules {
   readonly operatorFiles: readonly [certificate: string, key: string] | null;
   /** null: TLS is off. */
   readonly runningCertificate: string | null;
-  readonly verifiesClients: boolean;
+  readonly clientAuthority: string | null;
 }
 
 export async function readAccessRules(
@@ -106,7 +106,7 @@ export async function readAccessRules(
     ruleError: answer.ruleError || null,
     operatorFiles: isOn(ssl) ? [inData(cert), inData(key)] : null,
     runningCertificate: answer.runningCertificate === '' ? null : inData(answer.runningCertificate),
-    verifiesClients: answer.verifiesClients,
+    clientAuthority: answer.clientAuthority === '' ? null : inData(answer.clientAuthority),
   };
 }
 
@@ -119,12 +119,12 @@ export const admissionFor = (
 
 export const serverTlsOf = (
   server: Server,
-  { runningCertificate, operatorFiles, verifiesClients }: AccessRules,
+  { runningCertificate, operatorFiles, clientAuthority }: AccessRules,
   host: string,
 ): ServerTls => ({
   certificate: runningCertificate === certificateFile(server) ? null : runningCertificate,
   key: operatorFiles?.[0] === runningCertificate ? operatorFiles[1] : null,
-  verifiesClients,
+  clientAuthority,
   host,
 });
 
@@ -137,15 +137,17 @@ export interface PolicyUse {
 }
 
 /** Why this server cannot have the policy, or would lock out clients with it; null: nothing is known against it. */
-export function obstacleToPolicy(
+export async function obstacleToPolicy(
   server: Server,
   found: AccessRules,
   { policy, host, used }: PolicyUse,
-): string | null {
+): Promise<string | null> {
   if (found.ruleError !== null) return found.ruleError;
   const rule = found.runningCertificate === null ? ruleAboutTls(found.rules) : undefined;
   if (rule !== undefined)
     return `replication needs ssl = on, which would change the clients that "${rule.type}" matches in line ${String(rule.line)} of pg_hba.conf; switch TLS on yourself, or change or remove that line`;
+  const obstacle = found.runningCertificate === null ? await obstacleToTls(server) : null;
+  if (obstacle !== null) return obstacle;
   const fault = faultsOfCertificates(
     server.owner,
     serverTlsOf(server, found, host),

@@ -3,6 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { fstatSync } from 'node:fs';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { closing, openAsOwner } from '../../../../core/host/owned-files.ts';
+import { RELOAD } from '../decide/names.ts';
 import type { TlsFiles } from '../documents/access.ts';
 import type { Connecting } from './access-file.ts';
 import { connectToSite, type SiteLogin } from './connection.ts';
@@ -22,14 +23,14 @@ export interface ServerTls {
   readonly certificate: string | null;
   /** The key of that certificate. */
   readonly key: string | null;
-  /** It has `ssl_ca_file`. */
-  readonly verifiesClients: boolean;
+  /** Its `ssl_ca_file`. */
+  readonly clientAuthority: string | null;
   /** Where the other sites reach it. */
   readonly host: string;
 }
 
 const WARNING_MS = 30 * 24 * 3_600_000;
-const RENEW = 'renew it, and reload the server';
+const RENEW = 'replace that file with a renewed one, which the keeper then loads';
 
 const dayOf = (epochMs: number): string => new Date(epochMs).toISOString().slice(0, 10);
 
@@ -52,29 +53,45 @@ function chainIn(owner: FileOwner, path: string): readonly [X509Certificate, ...
 const isSignedWithoutHash = ({ raw }: X509Certificate): boolean =>
   /300506032b65(?:70034100.{128}|71037300.{228})$/.test(raw.toString('hex'));
 
-function isIssuedBy(
+/** The issuers of a certificate, up to the root. A file of authorities may keep an expired one beside its successor. */
+function issuersOf(
   certificate: X509Certificate,
-  intermediates: readonly X509Certificate[],
-  authorities: readonly X509Certificate[],
-): boolean {
-  const signs = (issuer: X509Certificate): boolean => certificate.verify(issuer.publicKey);
-  if (authorities.some(signs)) return true;
-  const issuer = intermediates.find(signs);
-  const rest = intermediates.filter((one) => one !== issuer);
-  return issuer !== undefined && isIssuedBy(issuer, rest, authorities);
+  known: readonly X509Certificate[],
+): readonly X509Certificate[] {
+  const issuers = known
+    .filter(({ publicKey }) => certificate.verify(publicKey))
+    .toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
+  const [issuer] = issuers;
+  if (issuer === undefined) return [];
+  return [
+    issuer,
+    ...issuersOf(
+      issuer,
+      known.filter((one) => !issuers.includes(one)),
+    ),
+  ];
 }
 
+/** Every certificate on the way to the root must be valid. `ca`: the file with the authorities that verify it. */
 function faultOfDates(
+  owner: FileOwner,
   path: string,
-  chain: readonly X509Certificate[],
+  ca: string,
   nowMs: number,
 ): CertificateFault | null {
-  const endMs = Math.min(...chain.map(({ validTo }) => Date.parse(validTo)));
-  if (nowMs > endMs || chain.some(({ validFrom }) => nowMs < Date.parse(validFrom)))
-    return fatal(`the certificate ${path} has expired or is not valid yet`, RENEW);
-  if (endMs - nowMs >= WARNING_MS) return null;
-  const problem = `the certificate ${path} expires on ${dayOf(endMs)}`;
-  return { problem, remedy: RENEW, isFatal: false };
+  const [chain, authorities] = [chainIn(owner, path), chainIn(owner, ca)];
+  const issuers = issuersOf(chain[0], [...authorities, ...chain]).filter((one) =>
+    authorities.includes(one),
+  );
+  const faults = [...chain, ...issuers].flatMap((one): readonly CertificateFault[] => {
+    const name = chain.includes(one) ? path : `of ${one.subject.replaceAll('\n', ', ')} in ${ca}`;
+    const endMs = Date.parse(one.validTo);
+    if (nowMs > endMs || nowMs < Date.parse(one.validFrom))
+      return [fatal(`the certificate ${name} has expired or is not valid yet`, RENEW)];
+    const problem = `the certificate ${name} expires on ${dayOf(endMs)}`;
+    return endMs - nowMs < WARNING_MS ? [{ problem, remedy: RENEW, isFatal: false }] : [];
+  });
+  return faults.find(({ isFatal }) => isFatal) ?? faults[0] ?? null;
 }
 
 /** PostgreSQL and libpq read a key only for a start, a reload or a new connection, so a bad one goes unnoticed until then. */
@@ -123,42 +140,40 @@ function faultOfServer(
   ca: string | undefined,
   nowMs: number,
 ): CertificateFault | null {
-  const install = `install a certificate of that authority for the IP address ${host}, set ssl, ssl_cert_file and ssl_key_file on this host, and reload`;
+  const install = `install a certificate of that authority for the IP address ${host}, set ssl, ssl_cert_file and ssl_key_file on this host, and ${RELOAD}`;
   if (path === null)
     return ca === undefined ? null : fatal(`the server has no certificate from ${ca}`, install);
-  const chain = chainIn(owner, path);
-  const [own, ...intermediates] = chain;
+  const [own, ...intermediates] = chainIn(owner, path);
   if (isSignedWithoutHash(own))
     return fatal(
       `the certificate ${path} is signed with EdDSA, which allows no channel binding`,
-      'install one that is signed with RSA or ECDSA, and reload the server',
+      `install one that is signed with RSA or ECDSA, and ${RELOAD}`,
     );
   if (ca === undefined) return null;
   const authorities = chainIn(owner, ca);
-  if (!isIssuedBy(own, intermediates, authorities))
+  if (
+    ![own, ...issuersOf(own, intermediates)].some((one) => issuersOf(one, authorities).length > 0)
+  )
     return fatal(`the certificate ${path} is not issued by ${ca}`, install);
   if (own.checkIP(host) === undefined)
     return fatal(`the certificate ${path} does not name ${host}`, install);
-  // A file of authorities may keep an expired one beside its successor.
-  const latest = authorities.toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
-  return faultOfDates(path, chain, nowMs) ?? faultOfDates(ca, latest.slice(0, 1), nowMs);
+  return faultOfDates(owner, path, ca, nowMs);
 }
 
 function faultOfClient(
   owner: FileOwner,
-  { verifiesClients }: ServerTls,
+  { clientAuthority }: ServerTls,
   { cert, key }: TlsFiles,
   nowMs: number,
 ): CertificateFault | null {
   if (cert === undefined || key === undefined) return null;
-  if (!verifiesClients)
+  if (clientAuthority === null)
     return fatal(
       'the server cannot verify client certificates',
-      'set ssl_ca_file to their authority, and reload',
+      `set ssl_ca_file to their authority, and ${RELOAD}`,
     );
-  const chain = chainIn(owner, cert);
-  return chain[0].subject.split('\n').includes(`CN=${ROLE}`)
-    ? (faultOfKey(owner, key, cert, 'client') ?? faultOfDates(cert, chain, nowMs))
+  return chainIn(owner, cert)[0].subject.split('\n').includes(`CN=${ROLE}`)
+    ? (faultOfKey(owner, key, cert, 'client') ?? faultOfDates(owner, cert, clientAuthority, nowMs))
     : fatal(`the certificate ${cert} is not for the role ${ROLE}`, `issue it for CN=${ROLE}`);
 }
 
@@ -202,10 +217,10 @@ export async function faultOfOwnLogin(
     if (why !== undefined)
       return fatal(
         `a login with the certificates of this host fails at its own server (${why})`,
-        'reload the server if its certificate was renewed, and check the client certificate against ssl_ca_file and ssl_crl_file',
+        `check the client certificate against ssl_ca_file and ssl_crl_file, and ${RELOAD}`,
       );
   }
   if (endMs - nowMs >= WARNING_MS) return null;
   const problem = `the server still uses a certificate that expires on ${dayOf(endMs)}`;
-  return { problem, remedy: 'reload the server', isFatal: false };
+  return { problem, remedy: RELOAD, isFatal: false };
 }

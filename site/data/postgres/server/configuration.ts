@@ -22,9 +22,6 @@ export const isManagedSetting = (name: string): boolean =>
     name,
   );
 
-/** For a standby, a new copy, and a keeper that finds no other free connection. */
-export const SENDERS_MIN = 4;
-
 export const recoveryTargets: readonly string[] = ['', '_lsn', '_name', '_time', '_xid'].map(
   (kind) => `recovery_target${kind}`,
 );
@@ -59,6 +56,11 @@ export function complaintIn(output: string, levels = 'FATAL|PANIC|DETAIL'): stri
   return lastLines(messages.length > 0 ? messages.join('\n') : output);
 }
 
+export const makeCheckFolder = ({ owner }: Server): string =>
+  asOwner(owner, () =>
+    mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'geobooth-check-')),
+  );
+
 /**
  * Lets `use` ask for the values that settings would have after these changes. To compute some of them, the server locks the data
  * directory, so it gets another one.
@@ -69,9 +71,7 @@ export async function withChanges<T>(
   use: (show: (name: string) => Promise<Ended>) => Promise<T>,
 ): Promise<T> {
   const { owner, pgdata, config } = server;
-  const folder = asOwner(owner, () =>
-    mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'geobooth-check-')),
-  );
+  const folder = makeCheckFolder(server);
   const settings = [`config_file=${config}`, `data_directory=${folder}`, 'log_destination=stderr'];
   const show = async (name: string): Promise<Ended> => {
     const args = ['-C', name, '-D', folder, ...settings.flatMap((one) => ['-c', one])];

@@ -1,7 +1,7 @@
 /** The SQL client. It connects to the server of this host, and to the primary at another site. */
 import { userInfo } from 'node:os';
 import { join, resolve } from 'node:path';
-import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from 'node:tls';
+import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 import { Client, type ClientConfig, DatabaseError } from 'pg';
 import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
@@ -12,7 +12,7 @@ import { PostgresFailure, reasonOf } from './failure.ts';
 import { ROLE, passwordFile } from './replication-settings.ts';
 import { type Server, postmasterOf } from './server.ts';
 import { accessFor, type Connecting } from './access-file.ts';
-import { logIn, preferringTls, tlsOptions, type Proof } from './login.ts';
+import { logIn, mismatchOfHost, preferringTls, tlsOptions, type Proof } from './login.ts';
 
 export type TextRows = readonly (readonly string[])[];
 
@@ -38,7 +38,7 @@ type Login = ClientConfig & { readonly replication?: 'database' | 'true' };
 
 const AS_TEXT = { getTypeParser: () => String };
 
-/** The defaults of the server could cancel a query, redirect it, or be refused by a standby. */
+/** The defaults of the server, or those that the owner of a database has set, could refuse the login, or cancel or change a query. */
 const sessionOptions = (version: number): string =>
   [
     'statement_timeout=0',
@@ -46,6 +46,9 @@ const sessionOptions = (version: number): string =>
     'idle_session_timeout=0',
     ...(version >= 17 ? ['transaction_timeout=0'] : []),
     'search_path=pg_catalog',
+    'role=none',
+    'local_preload_libraries=',
+    'standard_conforming_strings=on',
     'default_transaction_isolation=read\\ committed',
   ]
     .map((one) => `-c ${one}`)
@@ -253,10 +256,10 @@ export async function connectToSite(
       open({ ...login, ssl }, owner, allowsWeakLogin === true ? 'nothing' : 'password'),
     );
   const ssl: ConnectionOptions = {
-    ...tlsOptions(owner, policy.tls),
-    checkServerIdentity: (name, certificate) => {
+    ...tlsOptions(owner, policy.tls, host),
+    checkServerIdentity: (_, certificate) => {
       server.onCertificate?.(certificate);
-      return checkServerIdentity(name, certificate);
+      return mismatchOfHost(host, certificate);
     },
   };
   return open({ ...login, ssl }, owner, 'bound').catch(explainRejection);

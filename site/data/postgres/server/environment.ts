@@ -2,7 +2,8 @@
  * Reads the variables and limits that the server would get without geobooth: from Debian's file `environment`, and from its systemd
  * unit. The files are read each time, so an operator keeps editing them. systemd itself shows nothing of a masked unit.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { askTool } from '../../../../core/host/system-tool.ts';
@@ -111,20 +112,51 @@ function unitText(unit: string): string {
   return [main, ...names.map((name) => textOf(dropIns.get(name) ?? ''))].join('\n');
 }
 
-/** A unit that geobooth has masked, or that an operator has written or changed, has an entry in /etc. null: there is none. */
-function findUnit({ pgdata, bindir }: Server): string | null {
-  const local = namesIn(LOCAL_UNITS).flatMap(
-    (name) => /^.*\.service(?=(?:\.d)?$)/.exec(name) ?? [],
+/** The data directory that a unit names, however it is spelled; null: none. SUSE's has it in a variable of its own, relative to a home folder. */
+export function dataOfUnit(
+  text: string,
+  read: (path: string) => string,
+  home: string,
+): string | null {
+  const variables = new Map(unitVariables(text, read));
+  const line = valuesOf(assignmentsIn(text), 'ExecStart').join(' ');
+  const [, option] = /\s(?:-D\s*|--pgdata[= ])("[^"]*"|'[^']*'|\S+)/.exec(line) ?? [];
+  const named = [
+    withoutQuotes(option ?? '').replaceAll(
+      /\$\{?(\w+)\}?/g,
+      (all, name: string) => variables.get(name) ?? all,
+    ),
+    variables.get('PGDATA'),
+    variables.get('POSTGRES_DATADIR')?.replace(/^~\w*/, () => home),
+  ].find((one) => one?.startsWith('/') === true);
+  return named === undefined ? null : resolve(named);
+}
+
+const runsServer = (text: string): boolean =>
+  /\/(?:postgres|postmaster|pg_ctl)(?:\s|$)/.test(
+    valuesOf(assignmentsIn(text), 'ExecStart').join(' '),
   );
-  const usual = [`postgresql-${/\d+/.exec(bindir)?.[0] ?? ''}.service`, 'postgresql.service'];
+
+const realPathOf = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+
+/**
+ * A unit that is enabled, that geobooth has masked, or that an operator has written or changed, has an entry in /etc. Only a unit with
+ * one of the usual names may start the server through a script. `shown` adds what systemd knows of such a unit. null: there is none.
+ */
+export function findUnit(
+  { pgdata, owner }: Server,
+  version: string,
+  shown: (unit: string) => string = () => '',
+): string | null {
+  const local = ['', 'multi-user.target.wants']
+    .flatMap((folder) => namesIn(join(LOCAL_UNITS, folder)))
+    .flatMap((name) => /^.*\.service(?=(?:\.d)?$)/.exec(name) ?? []);
+  const usual = [`postgresql-${version}.service`, 'postgresql.service'];
+  const home = asOwner(owner, () => userInfo()).homedir;
   const startsServer = (unit: string): boolean => {
-    const text = unitText(unit);
-    const line = valuesOf(assignmentsIn(text), 'ExecStart').join(' ');
-    if (!/\/(?:postgres|postmaster|pg_ctl)(?:\s|$)/.test(line)) return false;
-    const named =
-      /\s(?:-D\s*|--pgdata[= ])["']?(\/[^\s"']+)/.exec(line)?.[1] ??
-      new Map(unitVariables(text, textOf)).get('PGDATA');
-    return named !== undefined && resolve(named) === pgdata;
+    const text = `${unitText(unit)}\n${usual.includes(unit) ? shown(unit) : ''}`;
+    const named = usual.includes(unit) || runsServer(text) ? dataOfUnit(text, textOf, home) : null;
+    return named !== null && realPathOf(named) === realPathOf(pgdata);
   };
   return [...new Set([...local, ...usual])].find(startsServer) ?? null;
 }
@@ -145,18 +177,20 @@ export const ownVariables = (server: Server): EnvironmentFile =>
   asOwner(server.owner, () => readEnvironmentFile(environmentFile(server), { textOf, namesIn }));
 
 export function inheritedBy(server: Server): Inherited {
-  const { config, pgdata } = server;
+  const { config, pgdata, bindir } = server;
   const [, version, cluster = ''] = /^\/etc\/postgresql\/(\d+)\/([^/]+)\//.exec(config) ?? [];
   if (!units.has(pgdata))
     units.set(
       pgdata,
-      version === undefined ? findUnit(server) : `postgresql@${version}-${cluster}.service`,
+      version === undefined
+        ? findUnit(server, /\d+/.exec(bindir)?.[0] ?? '')
+        : `postgresql@${version}-${cluster}.service`,
     );
   const name = units.get(pgdata) ?? null;
   const unit = name === null ? '' : unitText(name);
-  // pg_ctlcluster discards the variables of its unit.
+  // pg_ctlcluster discards the variables of its unit, and those of another script may not be meant for the server.
   const pairs = [
-    ...(version === undefined ? unitVariables(unit, textOf) : []),
+    ...(version === undefined && runsServer(unit) ? unitVariables(unit, textOf) : []),
     ...ownVariables(server).pairs,
   ];
   return {

@@ -32,9 +32,13 @@ export async function findFiles(
       paths.map((one) => `${FLAGS[test]} ${one.replaceAll('\n', '')}\n`),
     )
     .join('');
-  const answers = (await probe(server, ['sh', '-c', TEST_SCRIPT], { input })).stdout.split('\n');
+  const { code, stdout, stderr } = await probe(server, ['sh', '-c', TEST_SCRIPT], { input });
+  if (code !== 0) throw new PostgresFailure(`cannot test files with sh: ${lastLines(stderr)}`);
+  const answers = stdout.split('\n');
   return needs.map(({ paths }) => paths[answers.splice(0, paths.length).indexOf('1')] ?? null);
 }
+
+export const UNEXAMINED = 'cannot be examined';
 
 /** Why the server could not use that library; null: it could. Loading it would run its code, which can crash the server. */
 export async function faultOfLibrary(
@@ -49,12 +53,14 @@ export async function faultOfLibrary(
     ([, library, version]) => library ?? version ?? '',
   );
   if (missing.length > 0) return `needs ${someOf([...new Set(missing)])}, which this host lacks`;
-  // 127: this host has no ldd.
-  if (code !== 0 && code !== 127) return `cannot be loaded (${lastLines(output, 1)})`;
+  // With 126 and 127, ldd itself could not be run.
+  if (code !== 0)
+    return `${code === 126 || code === 127 ? UNEXAMINED : 'cannot be loaded'} (${lastLines(output, 1)})`;
   if (functions.length === 0) return null;
   // PostgreSQL calls only functions that have such a symbol.
   const input = functions.map((name) => `pg_finfo_${name}\n`).join('');
   const found = await probe(server, ['grep', '-azxFf', '-', path], { input });
+  if (found.code !== 0 && found.code !== 1) return `${UNEXAMINED} (${lastLines(found.stderr, 1)})`;
   const symbols = new Set(found.stdout.split('\0'));
   const absent = functions.filter((name) => !symbols.has(`pg_finfo_${name}`));
   return absent.length === 0 ? null : `lacks the functions ${someOf(absent)}`;
@@ -62,12 +68,15 @@ export async function faultOfLibrary(
 
 export const icuVersionIn = (text: string): string => /libicui18n\.so\.(\d+)/.exec(text)?.[1] ?? '';
 
-export async function findInstalled(server: Server, run: Run): Promise<Installed> {
+export async function findInstalled({ owner, bindir }: Server, run: Run): Promise<Installed> {
   const [libc, linked] = await Promise.all([
-    probe(server, ['getconf', 'GNU_LIBC_VERSION']),
-    probe(server, ['ldd', join(server.bindir, 'postgres')], run),
+    runAsOwner(owner, ['getconf', 'GNU_LIBC_VERSION'], { timeoutMs: PROBE_MS }),
+    runAsOwner(owner, ['ldd', join(bindir, 'postgres')], { timeoutMs: PROBE_MS, ...run }),
   ]);
-  return { libc: /^glibc (\S+)/.exec(libc.stdout)?.[1] ?? '', icu: icuVersionIn(linked.stdout) };
+  return {
+    libc: /^glibc (\S+)/.exec(libc.stdout)?.[1] ?? 'unknown',
+    icu: linked.code === 0 ? icuVersionIn(linked.stdout) : 'unknown',
+  };
 }
 
 /** null: the file has no certificate. */

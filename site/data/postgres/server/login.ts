@@ -2,7 +2,9 @@
  * Logs in to a server that may be an impostor. The server chooses the method, and `pg` would send it the password in clear text, or
  * believe a server that asks for nothing.
  */
-import type { ConnectionOptions } from 'node:tls';
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from 'node:tls';
 import type { Client } from 'pg';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { readAsOwner } from '../../../../core/host/owned-files.ts';
@@ -63,8 +65,21 @@ export function readTlsFile(owner: FileOwner, path: string): string {
   throw new PostgresFailure(`the owner of the server cannot read ${path}: ${why}`);
 }
 
+/** Node's own check matches no IPv6 address in 22.23.0, 22.23.1, 24.17 and 24.18. */
+export function mismatchOfHost(host: string, certificate: PeerCertificate): Error | undefined {
+  if (isIP(host) === 0) return checkServerIdentity(host, certificate);
+  return new X509Certificate(certificate.raw).checkIP(host) === undefined
+    ? new PostgresFailure(`the certificate of the server does not name ${host}`)
+    : undefined;
+}
+
 /** Without an authority, the certificate is not verified. The empty list then spares Node from loading its own authorities. */
-export const tlsOptions = (owner: FileOwner, { ca, cert, key }: TlsFiles): ConnectionOptions => ({
+export const tlsOptions = (
+  owner: FileOwner,
+  { ca, cert, key }: TlsFiles,
+  host: string,
+): ConnectionOptions => ({
+  checkServerIdentity: (_, certificate) => mismatchOfHost(host, certificate),
   rejectUnauthorized: ca !== undefined,
   ca: ca === undefined ? [] : readTlsFile(owner, ca),
   ...(cert !== undefined &&

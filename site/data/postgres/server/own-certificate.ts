@@ -4,9 +4,11 @@
  */
 import { join } from 'node:path';
 import { makePem } from '../../../../core/host/make-certificate.ts';
-import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
+import { readAsOwner, removeAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
+import { makeCheckFolder } from './configuration.ts';
 import { settingLine } from './replication-settings.ts';
 import { ownFolder, type Server } from './server.ts';
+import { obstacleToStart } from './start-check.ts';
 
 export const tlsSettingsFile = (server: Server): string => join(ownFolder(server), 'tls.conf');
 export const certificateFile = (server: Server): string => join(ownFolder(server), 'server.pem');
@@ -14,13 +16,35 @@ export const certificateFile = (server: Server): string => join(ownFolder(server
 export const usesOwnCertificate = (server: Server): boolean =>
   readAsOwner(server.owner, tlsSettingsFile(server)) !== null;
 
+const settingsFor = (path: string): Readonly<Record<string, string>> => ({
+  ssl: 'on',
+  ssl_cert_file: path,
+  ssl_key_file: path,
+});
+
+/** A reload accepts `ssl = on` even if TLS does not load, and the next start then fails. Why that would happen; null: it would not. */
+export async function obstacleToTls(server: Server): Promise<string | null> {
+  const { owner, config } = server;
+  const folder = makeCheckFolder(server);
+  try {
+    const path = join(folder, 'server.pem');
+    writeAsOwner(owner, path, makePem('postgres'));
+    const why = await obstacleToStart(server, settingsFor(path));
+    return why === null || why === (await obstacleToStart(server, { ssl: 'off' }))
+      ? null
+      : `the server would not start with TLS (${why}); in ${config}, correct or remove that setting, such as ssl_ca_file, which has no effect while ssl is off`;
+  } finally {
+    removeAsOwner(owner, folder);
+  }
+}
+
 /** False: all of it was there. */
 export function provideCertificate(server: Server): boolean {
   const { owner } = server;
   const [path, file] = [certificateFile(server), tlsSettingsFile(server)];
   const isMissing = readAsOwner(owner, path)?.includes('END CERTIFICATE') !== true;
   if (isMissing) writeAsOwner(owner, path, makePem('postgres'));
-  const text = Object.entries({ ssl: 'on', ssl_cert_file: path, ssl_key_file: path })
+  const text = Object.entries(settingsFor(path))
     .map(([name, value]) => `${settingLine(name, value)}\n`)
     .join('');
   if (readAsOwner(owner, file) === text) return isMissing;

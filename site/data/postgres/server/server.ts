@@ -121,6 +121,16 @@ const listsChildren = (): boolean => existsSync('/proc/thread-self/children');
 export const hasEnded = (pid: number): boolean =>
   processFile(pid, 'cmdline') === '' || isKilled(pid);
 
+/** The title of a session has the address of its client, after a role and a database that the client has named. */
+const OF_CLIENT = / (?:\[local\]|\S+\(\d+\))(?:[ \0]|$)/;
+
+/** A role or a database may be named like a process of the server, such as `startup`. Of the sessions, only senders are ever wanted. */
+function hasTitle(pid: number, title: RegExp): boolean {
+  const line = processFile(pid, 'cmdline');
+  const [found] = title.exec(line) ?? [];
+  return found !== undefined && (found.includes('walsender') || !OF_CLIENT.test(line));
+}
+
 /** The processes of the server whose titles match. `pid`: its postmaster, which is expensive to find. */
 export function processesTitled(
   server: Server,
@@ -129,7 +139,7 @@ export function processesTitled(
 ): readonly number[] {
   if (pid === undefined) return [];
   return (childrenOf(pid) ?? (listsChildren() ? [] : processesOf(server))).filter((one) =>
-    title.test(processFile(one, 'cmdline')),
+    hasTitle(one, title),
   );
 }
 

@@ -1,6 +1,7 @@
 /** What a site finds wrong with the certificates and keys of its host. */
-import { createPrivateKey } from 'node:crypto';
-import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,6 +9,8 @@ import { makePem } from '../../../../core/host/make-certificate.ts';
 import { basicPolicy } from '../../../../site/data/postgres/decide/access-policy.ts';
 import { tlsFields } from '../../../../site/data/postgres/server/access-file.ts';
 import { faultsOfCertificates } from '../../../../site/data/postgres/server/check-certificates.ts';
+import { mismatchOfHost } from '../../../../site/data/postgres/server/login.ts';
+import { describeWith } from '../../../support/requirements.ts';
 
 const owner = { uid: process.getuid(), gid: process.getgid() };
 const pem = makePem('127.0.0.1');
@@ -31,10 +34,65 @@ test.each([
   writeFileSync(certificate, pem);
   writeFileSync(key, text);
   chmodSync(key, mode);
-  const server = { certificate, key, verifiesClients: false, host: '127.0.0.1' };
+  const server = { certificate, key, clientAuthority: null, host: '127.0.0.1' };
   expect(faultsOfCertificates(owner, server, {})).toMatchObject(
     problems.map((problem) => ({ problem: expect.stringMatching(problem), isFatal: true })),
   );
+});
+
+describeWith(['openssl'], 'a file with several authorities', () => {
+  // The days that the certificates have left. `former` has signed nothing, and `renewed` has the key of `issuing`.
+  test.each([
+    [{ root: 900, issuing: 900, former: 5 }, []],
+    [{ root: 900, issuing: 5 }, ['CN=issuing']],
+    [{ root: 5, issuing: 900 }, ['CN=root']],
+    [{ root: 900, issuing: 5, renewed: 900 }, []],
+  ])('%j', (days, expiring) => {
+    const folder = mkdtempSync(join(tmpdir(), 'geobooth-chain-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const issue = (name: string, left: number, subject: string, issuer?: string) => {
+      const key =
+        name === 'renewed'
+          ? '-key issuing.key'
+          : `-newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout ${name}.key`;
+      const by = issuer === undefined ? '' : ` -CA ${issuer} -CAkey ${issuer}.key`;
+      const line = `req -x509 -nodes ${key} -days ${left} -subj /CN=${subject} -addext subjectAltName=IP:127.0.0.1 -out ${name}${by}`;
+      execFileSync('openssl', line.split(' '), { cwd: folder, stdio: 'pipe' });
+      return readFileSync(join(folder, name), 'utf8');
+    };
+    const [ca, certificate, cert] = ['ca', 'server', 'client'].map((name) => join(folder, name));
+    const authorities = Object.entries(days).map(([name, left]) =>
+      issue(name, left, name.replace('renewed', 'issuing'), name === 'root' ? undefined : 'root'),
+    );
+    writeFileSync(ca, authorities.join(''));
+    issue('server', 90, 'db', 'issuing');
+    issue('client', 90, 'geobooth', 'issuing');
+    const server = { certificate, key: null, clientAuthority: ca, host: '127.0.0.1' };
+    for (const tls of [{ ca }, { cert, key: `${cert}.key` }])
+      expect(faultsOfCertificates(owner, server, tls)).toMatchObject(
+        expiring.map((name) => ({
+          problem: expect.stringContaining(`${name} in ${ca} expires`),
+          isFatal: false,
+        })),
+      );
+  });
+
+  test.each([
+    ['2001:db8::1', true],
+    ['2001:db8:0:0:0:0:0:1', true],
+    ['2001:db8::2', false],
+    ['db.example', true],
+    ['other.example', false],
+  ])('the host %s is looked up in the certificate itself', (host, isNamed) => {
+    const line =
+      'req -x509 -nodes -newkey ed25519 -keyout /dev/null -subj /CN=db -addext subjectAltName=IP:2001:db8::1,DNS:db.example';
+    const { raw } = new X509Certificate(
+      execFileSync('openssl', line.split(' '), { stdio: 'pipe' }),
+    );
+    // The affected versions of Node behave as if this summary had no address.
+    const certificate = { raw, subject: { CN: 'db' }, subjectaltname: 'DNS:db.example' };
+    expect(mismatchOfHost(host, certificate) === undefined).toBe(isNamed);
+  });
 });
 
 test('libpq takes neither an authority nor a client certificate from the home folder', () => {

@@ -23,8 +23,12 @@ import type {
   Lack,
 } from '../../../../site/data/postgres/documents/host.ts';
 import { checkWalFormat } from '../../../../site/data/postgres/server/wal-scan.ts';
-import { unitLimits, unitVariables } from '../../../../site/data/postgres/server/environment.ts';
-import { keeperWith } from './keeper-bench.ts';
+import {
+  dataOfUnit,
+  unitLimits,
+  unitVariables,
+} from '../../../../site/data/postgres/server/environment.ts';
+import { factsOf, keeperWith } from './keeper-bench.ts';
 
 const EN = 'libc en_US.UTF-8 (UTF8)';
 const order = (version: string, sample = 's', name = EN) => ({
@@ -52,6 +56,8 @@ const recorded = (version: string) => ({
   uses: { [EN]: { recorded: version, databases: ['shop'] } },
 });
 const lacking = (kind: Lack['kind']) => ({ lacks: [{ id: 'x', kind, problem: 'p', remedy: 'r' }] });
+const unmeasured = { orders: {}, unmeasured: [EN] };
+const unread = (sortsWith: string) => ({ orders: {}, unread: ['shop'], sortsWith });
 const effects = (record: HostRecord) => differencesOfStandby(record).map(({ effect }) => effect);
 
 describe('differences of a standby', () => {
@@ -69,6 +75,22 @@ describe('differences of a standby', () => {
     ['another order without a version', recordOf(order('', 'a'), order('', 'b')), ['corrupts']],
     ['a catalog that is outdated at both', recordOf({}, {}, recorded('2.31')), []],
     ['a collation that no index uses', recordOf({ orders: {} }, order('2.17')), []],
+    ['a failed measurement', recordOf(unmeasured), ['corrupts']],
+    ['one at the primary', recordOf({}, unmeasured), ['corrupts']],
+    ['one at both', recordOf(unmeasured, unmeasured), ['corrupts']],
+    ['an unread database that may have the collation', recordOf(unread('a')), ['corrupts']],
+    ['one at both, with other libraries', recordOf(unread('a'), unread('b')), ['corrupts']],
+    [
+      'one at the primary, with other libraries',
+      recordOf({ sortsWith: 'a' }, unread('b')),
+      ['corrupts'],
+    ],
+    [
+      'one at both, with the same',
+      recordOf(unread('a'), unread('a'), lacking('unknown')),
+      ['doubt'],
+    ],
+    ['other libraries that nothing uses', recordOf({ sortsWith: 'a' }, { sortsWith: 'b' }), []],
     ['a missing variable', recordOf({}, { variables: ['WALG_S3_PREFIX'] }), ['breaks']],
     [
       'another language, or more variables',
@@ -111,6 +133,7 @@ describe('differences of a standby', () => {
   test.each([
     [EN, '2.36', { libc: '2.39', icu: '72' }, ['corrupts']],
     [EN, '2.36', { libc: '', icu: '74' }, []],
+    [EN, '2.36', { libc: 'unknown', icu: '72' }, ['corrupts']],
     ['libc C.UTF-8 (UTF8)', '', { libc: '2.39', icu: '72' }, []],
     ['ICU de (UTF8)', '153.120', { libc: '2.39', icu: '72' }, []],
     ['ICU de (UTF8)', '153.120', { libc: '2.36', icu: '74' }, ['corrupts']],
@@ -149,6 +172,7 @@ describe('the step', () => {
     },
   });
   const [broken, corrupting] = [recordOf({}, {}, lacking('need')), recordOf(order('2.39'))];
+  const unchecked = { ...recordOf({}), own: null };
   const accepted = differencesOfStandby(corrupting).map(({ id }) => id);
 
   test.each([
@@ -177,6 +201,13 @@ describe('the step', () => {
       false,
     ],
     ['an accepted one', facts(corrupting, { accepted }), {}, true],
+    [
+      'a check that always fails',
+      facts({ ...unchecked, primary: null }, { failure: 'x' }),
+      {},
+      false,
+    ],
+    ['no check of the collations that the primary has', facts(unchecked), {}, false],
     ['a forced grant', facts(corrupting), { isWaived: true }, true],
     ['a forced move', facts(corrupting), { isForced: true }, true],
   ])('a promotion with %s', (_, given, ring, isPromoted) => {
@@ -185,12 +216,13 @@ describe('the step', () => {
   });
 
   test.each([
-    [recordOf({}), null, 'busy'],
-    [recordOf({}), 'm', 'done'],
-    [broken, 'm', 'failed'],
-  ])('the target of a move checks again: %#', (record, checkedFor, state) => {
+    [recordOf({}), null, null, 'busy'],
+    [recordOf({}), 'm', null, 'done'],
+    [broken, 'm', null, 'failed'],
+    [recordOf({}), 'm', 'sh has failed', 'failed'],
+  ])('the target of a move checks again: %#', (record, checkedFor, failure, state) => {
     const { report } = keeperWith('standby')({
-      facts: facts(record, { checkedFor }),
+      facts: facts(record, { checkedFor, failure }),
       ring: { move: { id: 'm', from: 'B', to: 'A' } },
       note: { checkpointFor: 'm' },
     });
@@ -200,6 +232,21 @@ describe('the step', () => {
   test('a primary only warns of what it lacks, and tells the others its profile', () => {
     const { obstacles, warnings, note } = keeperWith('primary')({ facts: facts(broken) });
     expect([obstacles, warnings, note.profile]).toEqual([[], ['database-differs'], profile()]);
+  });
+
+  test.each([
+    [2, { max_wal_senders: '4' }, false],
+    [5, { max_wal_senders: '4' }, true],
+    [9, {}, false],
+    [11, {}, true],
+  ])('%i sites with %j lack senders: %s', (count, settings, isLacking) => {
+    const { others } = factsOf('standby', {}, false, undefined).ring;
+    const { warnings } = keeperWith('standby')({
+      facts: facts(recordOf({})),
+      ring: { others: Array.from({ length: count - 1 }, () => others[0]) },
+      inspection: { configuration: { settings, clientRules: [] } },
+    });
+    expect(warnings.includes('database-misconfigured')).toBe(isLacking);
   });
 
   test('a primary whose host was upgraded refuses to restart', () => {
@@ -319,6 +366,17 @@ EnvironmentFile=-/e\nLimitNOFILE=1\nLimitNOFILE=10:20\nLimitMEMLOCK=2M\nLimitCOR
   });
   expect(unitLimits(unit)).toEqual(['--nofile=10:20', '--memlock=2097152', '--core=unlimited']);
 });
+
+test.each([
+  ['Environment=PGDATA=/srv/pg/\nExecStart=/bin/postgres -D ${PGDATA}', '/srv/pg'],
+  ['Environment="PGDATA=/srv//p g/."', '/srv/p g'],
+  ['Environment=PGDATA=/other\nExecStart=/bin/pg_ctl start -D "/srv/p g/"', '/srv/p g'],
+  ['Environment=ROOT=/srv\nExecStart=/bin/pg_ctl start --pgdata=${ROOT}/pg', '/srv/pg'],
+  ['EnvironmentFile=-/etc/sysconfig/postgresql\nExecStart=/bin/script start', '/home/data'],
+  ['ExecStart=/bin/postgres -D $UNSET', null],
+])('the data directory of the unit %j', (unit, expected) =>
+  expect(dataOfUnit(unit, () => 'POSTGRES_DATADIR="~postgres/data"', '/home')).toBe(expected),
+);
 
 test('WAL of another format is not scanned', () => {
   const page = new Uint8Array(8192);
