@@ -194,7 +194,8 @@ function advanceSlot(round: KeeperRound, slot: Slot, data: Data, segments: Segme
   );
   if (wanted > lsn && (!isActive || keptBytes > 2 * limitBytes))
     begin(round, { kind: 'advance-slot', name, lsn: wanted });
-  if (server?.role === 'primary') warnOfClient(round, slot, data, limitBytes);
+  if (server?.role === 'primary')
+    warnOfClient(round, { ...slot, lsn: Math.max(lsn, wanted) }, data, limitBytes);
   else if (clientLsn !== undefined && clientLsn < segments.oldestLsn)
     warnings.push({
       code: 'slot-not-synced',

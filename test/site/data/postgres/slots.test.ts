@@ -53,7 +53,7 @@ test.each<[string, Slot[], unknown[], RegExp]>([
   ['is in use', [slotAt(99, { isActive: true })], [], /^$/],
   ['has just lost its client', [slotAt(91, { idleMs: 9000 })], [], /^$/],
   ['has no client', [slotAt(99, { idleMs: 61_000 })], [], /no client.*0\/100, where timeline 2/],
-  ['has a dead client', [slotAt(85)], [90], /given up/],
+  ['has a dead client', [slotAt(85)], [90], /before 0\/5A000000 is given up/],
   ['was advanced for a dead client', [slotAt(90)], [], /before 0\/5A000000 is given up/],
   ['has a slow client', [slotAt(85, { isActive: true })], [], /lags/],
   ['has a stuck client', [slotAt(79, { isActive: true })], [90], /lags/],
