@@ -253,7 +253,9 @@ for (const { name, isDebian, etc, data, create, start } of layouts)
         );
         await configure('hostssl all all 0.0.0.0/0 cert');
         const files = `--tls-ca ${TLS}/ca.crt --tls-cert ${TLS}/console.crt --tls-key ${TLS}/console.key`;
-        expect(await refusal(hosts, two, add(`127.0.0.1 ${files}`))).toContain('altnames');
+        expect(await refusal(hosts, two, add(`127.0.0.1 ${files}`))).toContain(
+          'does not name 127.0.0.1',
+        );
         await hosts.say(two, add(`${addresses[two]} ${files}`));
         await remove(addresses[two]);
       },
