@@ -242,6 +242,9 @@ describeWith([...needs, ...programs], 'the page on running PostgreSQL', () => {
   test('a backup server that has WAL which the primary lacks continues too', async () => {
     await expectNoWalGap(hosts, one);
     expect(await hosts.say('client', `ls ${WAL_FOLDER}/diverged`)).not.toBe('');
+    const second = `$(ls ${WAL_FOLDER}/00000???00000000000000?? | sed -n 2p)`;
+    await hosts.say('client', `dd if=/dev/zero of=${second} bs=8192 count=1 conv=notrunc`);
+    await expect(expectNoWalGap(hosts, one)).rejects.toThrow('pg_waldump: error');
     await stopReceiver();
   });
 
