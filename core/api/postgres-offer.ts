@@ -29,6 +29,11 @@ export const PostgresOffer = Type.Object(
     keepWal: size,
     maxLag: Type.Optional(size),
     distantLag: Type.Optional({ ...size, description: 'the max-lag of `replication: nearby`' }),
+    keepsLag: Type.Optional(
+      Type.Boolean({
+        description: 'true: the lag is that from before a release, so each site keeps its own',
+      }),
+    ),
   },
   { title: 'PostgresOffer' },
 );

@@ -48,6 +48,7 @@ export const stateFiles = {
   'cib.xml.refused-*': file('secret', 'an edited `cib.xml` that had errors', 'no effect'),
   'attributes/': file('secret', 'embedded cluster: permanent attributes that agents have set', 'the agents find them unset'),
   'postgres/*.json': file('secret', 'for each ticket with a PostgreSQL server: its data directory, the replication password, the key of the keepers, and what started the server before', 'the server keeps running, but `geo postgres` no longer knows it: restore the file'),
+  'postgres/*.released': file('secret', 'the [options of a released server](postgresql-changes.md#releasing-a-server), with the passwords of its poolers', 'the next setup takes over no option'),
   'drbd/*.proven': file('unneeded', "for each DRBD resource: shows that the ring's record covers all writes since its disks were last in sync", 'until they are in sync again, an operator has to settle a [split brain](drbd.md#split-brain)'),
   'invitations.json': file('secret', 'the open invitations of `geo apply`, so that a second run prints the same ones', 'the next run prints new ones, which replace the old ones'),
   'ring-id': file('text', 'the label `ring` of the [metrics](monitoring.md#what-the-metrics-say)', 'the other members supply it'),

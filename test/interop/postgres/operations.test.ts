@@ -21,7 +21,8 @@ import {
   untilStatus,
   type DatabaseHosts,
 } from './database-hosts.ts';
-import { addPooler, startPgBouncer } from './pgbouncer.ts';
+import { expectOptions, KEPT, optionsInForce, RING, setEveryOption } from './every-option.ts';
+import { addPooler, POOLER_PASSWORD, startPgBouncer } from './pgbouncer.ts';
 import { typeLines } from './stage.ts';
 import { expectNoWalGap, startWalReceiver, WAL_FOLDER } from './wal-receiver.ts';
 
@@ -278,7 +279,11 @@ describeWith([...needs, ...programs], 'the page on running PostgreSQL', () => {
     });
   });
 
-  test('Upgrade to a major version', async ({ task }) => {
+  let options: readonly string[];
+  const upgrade = operationsSections.get('Upgrade to a major version');
+  const versions = () => atBoth("select *, left(current_setting('server_version'), 2) from kept");
+
+  test('Roll back a major upgrade', async ({ task }) => {
     // Debian's pgBackRest does not know version 18.
     await hosts.say(one, 'geo postgres config db archive_mode=off archive_command=DEFAULT');
     for (const site of sites)
@@ -286,10 +291,40 @@ describeWith([...needs, ...programs], 'the page on running PostgreSQL', () => {
         site,
         `mkdir /usr/lib/postgresql/18 && ln -s ${otherPostgres} /usr/lib/postgresql/18/bin`,
       );
+    await hosts.sql(one, 'create table kept as select 7');
+    await setEveryOption(hosts);
+    options = await optionsInForce(hosts);
+    const untilCheck = upgrade.findIndex(({ command }) => command.includes('pg_dropcluster'));
+    await typeLines(hosts, upgrade.slice(0, untilCheck));
+    expect(await hosts.sql(one, 'show server_version')).toMatch(/^18/);
+    expect(await hosts.say(two, `stat -c '%U %a' ${KEPT}`)).toBe('root 600');
     await type(task.name);
-    expect(
-      await atBoth("select *, left(current_setting('server_version'), 2) from orders"),
-    ).toEqual(['7|18', '7|18']);
+    expect(await versions()).toEqual(['7|15', '7|15']);
+    await expectOptions(hosts, options, 15);
+  });
+
+  test('Upgrade to a major version', async ({ task }) => {
+    typed.add(task.name);
+    // pg_upgrade alone does not copy this file.
+    const said = await typeLines(hosts, upgrade, (command) =>
+      command.includes('pg_upgradecluster')
+        ? `${command} && sed -i /lock_timeout/d /var/lib/postgresql/18/main/postgresql.auto.conf`
+        : `${command} 2>&1`,
+    );
+    expect(said.replaceAll(/\s+/g, ' ')).toMatch(
+      /commits wait until.*nearby with max-lag 64MB.*--tls-cert.*min-copies 2.*the poolers.*max-lag 32MB/,
+    );
+    expect(said).not.toContain(POOLER_PASSWORD);
+    expect(await versions()).toEqual(['7|18', '7|18']);
+    await expectOptions(hosts, options, 18);
+  });
+
+  test('a ring file sets released servers up again, with the options that it does not have', async () => {
+    for (const site of [two, one]) await hosts.say(site, 'geo postgres release db --keep-poolers');
+    const refused = await hosts.run(one, 'geo postgres primary db --async --max-lag 1MB');
+    expect(refused.stderr).toMatch(/min-copies is 2[^]*--forget/);
+    await hosts.say(one, `geo apply ${RING} --force`);
+    await expectOptions(hosts, options, 18);
   });
 
   test('Use logical slots', async ({ task }) => {

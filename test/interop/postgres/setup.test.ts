@@ -189,5 +189,20 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
         /pgsql_tmp|service\.conf|settings\.json/,
       );
     });
+
+    test('an option overrides the one that a release has kept, and --forget drops them all', async () => {
+      const setUp = `geo postgres primary db ${PLACE}`;
+      const kept = '/var/lib/geobooth/booth/postgres/db.released';
+      expect(await hosts.say(one, `${setUp} --dry-run`)).toMatch(/asynchronous[^]*16MB/);
+      expect(await hosts.say(one, `${setUp} --replication everywhere`)).toMatch(/keep_wal=/);
+      await hosts.say(two, `geo postgres standby db ${PLACE} --replace-data`);
+      for (const site of sites)
+        expect(await hosts.say(site, 'geo resource config')).not.toContain('max_lag');
+      await hosts.say(two, `geo postgres release db --forget && test ! -e ${kept}`);
+      await hosts.say(one, `geo postgres release db && echo '{"poolers":' >${kept}`);
+      expect(await refusal(hosts, one, setUp)).toContain('geo postgres release db --forget');
+      await hosts.say(one, 'geo postgres release db --forget');
+      expect(await hosts.say(one, `${setUp} --dry-run`)).not.toContain('released server');
+    });
   },
 );

@@ -11,6 +11,14 @@ export const postgresOptions = {
   },
   '--restored': { value: null, help: 'continue from restored data, and discard all later commits' },
   '--undo': { value: null, help: 'stop accepting these differences' },
+  '--forget': {
+    value: null,
+    help: 'keep no option for the next setup, and delete those that are kept',
+  },
+  '--keep-poolers': {
+    value: null,
+    help: 'leave the poolers of this host in the list, because it will be set up again',
+  },
   '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },
   '--replication': {
     value: 'KIND',
@@ -163,8 +171,8 @@ export const postgresCommands: readonly Command[] = [
   {
     name: 'postgres release',
     takes: '<ticket>',
-    does: 'hand the server of this host back to systemd: writable at the holder of the ticket, read-only elsewhere',
-    flags,
+    does: 'hand the server of this host back to systemd: writable at the holder of the ticket, read-only elsewhere; the next setup takes over its options',
+    flags: [...flags, '--forget', '--keep-poolers'],
     example: 'postgres release db',
     run: async (...call) => (await import('./server.ts')).postgresRelease(...call),
   },

@@ -47,7 +47,13 @@ export const postgresStandby = postgresCommand(async (command) => {
 });
 
 export const postgresRelease = postgresCommand(async (command) => {
-  await runAndReport(command, (context) => releaseServer(context, command.ticket));
+  const { ticket, call } = command;
+  const [forgets, keepsPoolers] = [call.flags.has('--forget'), call.flags.has('--keep-poolers')];
+  if (forgets && keepsPoolers)
+    throw new PostgresFailure('--forget also drops the poolers, so omit --keep-poolers');
+  await runAndReport(command, (context) =>
+    releaseServer(context, { ticket, forgets, keepsPoolers }),
+  );
 });
 
 export const postgresRotatePassword = postgresCommand(async (command) => {

@@ -8,6 +8,7 @@ import {
   removeAsOwner,
   writeAsOwner,
 } from '../../../../core/host/owned-files.ts';
+import { usesOwnCertificate } from '../server/own-certificate.ts';
 import { settingLine } from '../server/replication-settings.ts';
 import { configured } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
@@ -15,11 +16,30 @@ import type { FoundServer } from './find-server.ts';
 import { orderTask, type KeeperAt } from './keepers.ts';
 import type { HostStep } from './host-steps.ts';
 
-/** The files that differ are kept with `suffix`, and the settings that belong to this host keep their values. */
+/** What initdb or Debian gives a new cluster. */
+const DEFAULT_VALUE = /^(?:localhost|server\.(?:crt|key)|\/etc\/ssl\/\w+\/ssl-cert-snakeoil\.\w+)$/;
+
+/** The settings of this host that an operator has chosen, and that a cluster of another version would need too. */
+export async function chosenHostValues(server: FoundServer): Promise<Record<string, string>> {
+  const names = [
+    'listen_addresses',
+    ...(usesOwnCertificate(server) ? [] : ['ssl_cert_file', 'ssl_key_file']),
+  ];
+  const pairs = await Promise.all(
+    names.map(async (name) => [name, await configured(server, name)] as const),
+  );
+  return Object.fromEntries(pairs.filter(([, value]) => !DEFAULT_VALUE.test(value)));
+}
+
+/**
+ * The files that differ are kept with `suffix`, and the settings that belong to this host keep their values.
+ * `kept`: the values of a released server, which replace the defaults of a new cluster.
+ */
 export function configurationStep(
   server: FoundServer,
   primary: KeeperAt,
   suffix: string,
+  kept: Readonly<Record<string, string>> = {},
 ): HostStep {
   const { owner, config } = server;
   const replaced = new Map<string, string | null>();
@@ -41,8 +61,10 @@ export function configurationStep(
   };
   const ownValues = (): Promise<readonly (string | null)[]> =>
     Promise.all(hostSettings.map((name) => configured(server, name).catch(() => null)));
+  const names = Object.keys(kept).join(', ');
+  const keptText = names && `; ${names} are those of the released server, unless you have set them`;
   return {
-    what: `copy the configuration in ${dirname(config)} from ${primary.at}, and keep the replaced files as *${suffix}`,
+    what: `copy the configuration in ${dirname(config)} from ${primary.at}, and keep the replaced files as *${suffix}${keptText}`,
     run: async () => {
       const [{ files = {} }, before] = await Promise.all([
         orderTask(primary, { kind: 'read-files' }),
@@ -52,7 +74,8 @@ export function configurationStep(
         if (isSharedFile(name)) replace(join(dirname(config), name), text);
       const after = await ownValues();
       const lines = hostSettings.flatMap((name, index) => {
-        const value = before[index] ?? null;
+        const own = before[index] ?? null;
+        const value = DEFAULT_VALUE.test(own ?? '') ? (kept[name] ?? own) : own;
         return value === null || value === after[index] || after[index] === '*'
           ? []
           : `${settingLine(name, value)}\n`;

@@ -18,6 +18,7 @@ import type { DatabasePlan } from '../../any-kind/outcome.ts';
 export interface LocalDatabase extends Database {
   /** The data directory that is recorded or was named; null: it has to be found. */
   readonly pgdata: string | null;
+  readonly isFromFile?: boolean;
   readonly warn: (message: string, code?: Code) => void;
 }
 
@@ -36,13 +37,15 @@ export interface HostWork {
 export interface ServerChoice {
   readonly ticket: string;
   readonly pgdata?: string | undefined;
+  /** It is a step of `geo apply`. A ring file states the replication even if it names no lag. */
+  readonly isFromFile?: boolean;
 }
 
 export type HostOperation = Operation<DatabasePlan<Work>, Work, DatabasePlan<Work>>;
 
 export function hostOperation(
   context: OperationContext,
-  { name, ticket, pgdata }: ServerChoice & { readonly name: string },
+  { name, ticket, pgdata, isFromFile = false }: ServerChoice & { readonly name: string },
   workFor: (database: LocalDatabase) => Promise<HostWork>,
 ): HostOperation {
   const warnings: Problem[] = [];
@@ -55,6 +58,7 @@ export function hostOperation(
       const { steps, results } = await workFor({
         ...database,
         warn,
+        isFromFile,
         pgdata: dataFolder(database, pgdata),
       });
       return {

@@ -27,11 +27,11 @@ export async function performDatabaseTask(
     explainOutcome(await runOperation(operation, nestedPorts(signal)));
   switch (task.job) {
     case 'primary':
-      return run(setUpPrimary(context, task));
+      return run(setUpPrimary(context, { ...task, isFromFile: true }));
     case 'standby':
       // A new standby fetches the password from the holder, which this node may never have met.
       await completeTrust(context, signal);
-      return run(setUpStandby(context, task));
+      return run(setUpStandby(context, { ...task, isFromFile: true }));
     case 'config':
       return run(changeSettings(keepersOf(context, task.ticket), task.changes));
     case 'options':

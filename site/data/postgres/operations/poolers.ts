@@ -165,6 +165,6 @@ export async function refuseWithOwnPoolers(keepers: Keepers): Promise<void> {
   const own = record?.poolers.find(({ site }) => site === keepers.self);
   if (own !== undefined)
     throw poolerFailure(
-      `PgBouncer ${poolerName(own)} depends on this site; first run at a site whose server runs: geo postgres pooler remove ${keepers.ticket} ${withPort(own.host, own.port)} ${keepers.self}`,
+      `PgBouncer ${poolerName(own)} depends on this site; if you will set the site up again, add --keep-poolers; if not, first run at a site whose server runs: geo postgres pooler remove ${keepers.ticket} ${withPort(own.host, own.port)} ${keepers.self}`,
     );
 }

@@ -18,6 +18,9 @@ import {
   createResource,
   deleteResource,
   hasResource,
+  keptTexts,
+  lagOf,
+  type Lag,
   resourceId,
   startResource,
   upgradeSteps,
@@ -39,7 +42,15 @@ import { newSecret } from '../server/sealed-notes.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 import { formatsOf, unknownVersionText } from '../server/versions.ts';
 import { refuseLostSettings, warnOfLostVariables } from './former-setup.ts';
-import type { AccessWish } from '../documents/access.ts';
+import {
+  accessTexts,
+  checkCopies,
+  forgetSteps,
+  type KeptOptions,
+  readKept,
+  takeOverStep,
+} from './kept-options.ts';
+import type { AccessWish, StoredAccess } from '../documents/access.ts';
 import {
   allowSites,
   firstAccess,
@@ -126,16 +137,27 @@ async function primaryWork(database: LocalDatabase, options: PrimaryOptions): Pr
     results.push(
       `next, at each other site: sudo geo postgres standby ${ticket} --replace-data${context.ringOptions}`,
     );
-  return { steps, results };
+  return { steps: [...steps, ...forgetSteps(database)], results };
+}
+
+/** A replication that is named replaces the kept one. */
+function lagFor(
+  { maxLag, distantLag, isEverywhere = false, isFromFile = false }: PrimaryOptions,
+  kept: KeptOptions | null,
+): Lag & Pick<PostgresOffer, 'keepsLag'> {
+  const given = { ...(maxLag && { maxLag }), ...(distantLag && { distantLag }) };
+  return kept === null || isEverywhere || isFromFile || Object.keys(given).length > 0
+    ? given
+    : { ...lagOf(kept.resource), keepsLag: true };
 }
 
 async function setUpSteps(
   database: LocalDatabase,
   server: FoundServer,
-  { maxLag, distantLag, isForced = false, access: wish = {} }: PrimaryOptions,
+  options: PrimaryOptions,
 ): Promise<readonly HostStep[]> {
-  const { context, ticket, record: left } = database;
-  const { stateDir } = context.here();
+  const { isForced = false, access: wish = {} } = options;
+  const { record: left } = database;
   // A run that was killed has left its record, and perhaps a stopped server.
   const resumption = (left === null ? [] : [left]).map(({ starter }): HostStep => ({
     what: `run the server in ${server.pgdata} as it ran before the interrupted setup`,
@@ -143,14 +165,14 @@ async function setUpSteps(
   }));
   if (left !== null && postmasterOf(server) === null)
     return resumption.map((step) => ({ ...step, endsRound: true }));
-  await checkPrimary(server, maxLag === undefined, isForced, database.copies.sites.length);
-  const access = await firstAccess(database, server, wish);
+  const kept = readKept(database);
+  const lag = lagFor(options, kept);
+  await checkPrimary(server, lag.maxLag === undefined, isForced, database.copies.sites.length);
+  if (kept !== null) checkCopies(database, kept, lag);
+  const access = await firstAccess(database, server, wish, kept?.policy);
   warnOfLostVariables(database, server);
   const secret = left === null ? await firstSecret(database) : secretIn(left.offer);
-  const offer = {
-    ...(await offerOf(server, secret, maxLag)),
-    ...(distantLag === undefined ? {} : { distantLag }),
-  };
+  const offer = { ...(await offerOf(server, secret)), ...lag };
   const record: PostgresRecord = {
     offer,
     pgdata: server.pgdata,
@@ -162,21 +184,7 @@ async function setUpSteps(
     ...resumption,
     { ...grantStep(database), ...(database.copies.holder === null ? { undo: revoke } : {}) },
     markStep(database, server),
-    {
-      what: 'create the role geobooth, and let it connect from the sites over TLS in pg_hba.conf',
-      run: async () => {
-        await writeRecord(stateDir, ticket, record);
-        writePassword(server, offer.password);
-        adoptLostAndFound(server, server.pgdata);
-        await createRole(server, secret, true);
-        await allowSites(server, access);
-      },
-      undo: async () => {
-        await forgetSites(server);
-        await sql(server, 'select pg_reload_conf()');
-        await writeRecord(stateDir, ticket, null);
-      },
-    },
+    roleStep(database, server, record, access),
     {
       what: `stop the server in ${server.pgdata}, and keep ${record.starter.unit ?? 'the system'} from starting it`,
       run: () => takeOver(server, record.starter),
@@ -185,14 +193,43 @@ async function setUpSteps(
         return handBack(server, record.starter, true);
       },
     },
+    ...(kept === null
+      ? []
+      : [
+          await takeOverStep(database, server, kept, [
+            ...keptTexts(kept.resource, lag.keepsLag === true),
+            ...accessTexts(kept, wish),
+          ]),
+        ]),
     {
       what: `create the resource ${resourceId(database)}, tied to the ticket`,
-      run: () => createResource(database, server, offer),
+      run: () => createResource(database, server, offer, kept?.resource),
       undo: (signal) => deleteResource(database, signal),
     },
     { ...start, what: start.what + (await networkRemark(server)) },
   ];
 }
+
+const roleStep = (
+  { context, ticket }: LocalDatabase,
+  server: FoundServer,
+  record: PostgresRecord,
+  access: StoredAccess,
+): HostStep => ({
+  what: 'create the role geobooth, and let it connect from the sites over TLS in pg_hba.conf',
+  run: async () => {
+    await writeRecord(context.here().stateDir, ticket, record);
+    writePassword(server, record.offer.password);
+    adoptLostAndFound(server, server.pgdata);
+    await createRole(server, secretIn(record.offer), true);
+    await allowSites(server, access);
+  },
+  undo: async () => {
+    await forgetSites(server);
+    await sql(server, 'select pg_reload_conf()');
+    await writeRecord(context.here().stateDir, ticket, null);
+  },
+});
 
 /** A site that does not answer may run a release that knows no separate key. */
 async function firstSecret(database: LocalDatabase): Promise<SharedSecret> {
@@ -320,11 +357,7 @@ async function checkListening(server: FoundServer): Promise<void> {
 const KEEP_WAL_MB = { min: 64, max: 2048 } as const;
 
 /** WAL may take a quarter of the free space, unless the server keeps more already. */
-async function offerOf(
-  server: FoundServer,
-  secret: SharedSecret,
-  maxLag: string | undefined,
-): Promise<PostgresOffer> {
+async function offerOf(server: FoundServer, secret: SharedSecret): Promise<PostgresOffer> {
   const { bavail, bsize } = statfsSync(`${server.pgdata}/pg_wal`);
   const affordable = Math.min(KEEP_WAL_MB.max, Math.floor((bavail * bsize) / 2 ** 22));
   const keepMb = Math.max(
@@ -338,6 +371,5 @@ async function offerOf(
     ...secret,
     isConfigInData: dirname(server.config) === server.pgdata,
     keepWal: keepMb < 1e6 ? `${String(keepMb)}MB` : `${String(Math.ceil(keepMb / 1024))}GB`,
-    ...(maxLag === undefined ? {} : { maxLag }),
   };
 }

@@ -6,11 +6,11 @@ import { removeAsOwner } from '../../../../core/host/owned-files.ts';
 import { writeRecord } from '../server/record.ts';
 import { unusableData } from '../server/read-data.ts';
 import { passwordFile } from '../server/replication-settings.ts';
-import { configured, postmasterOf, poolersFile, serviceFile } from '../server/server.ts';
+import { configured, postmasterOf, serviceFile } from '../server/server.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
-import { minCopiesFile, sharedSettingsFile } from '../server/shared-settings.ts';
 import { slotRecordFile } from '../server/slot-record.ts';
+import { forgetCommand, forgetSteps, keepStep, OPTION_FILES } from './kept-options.ts';
 import { keepersOf } from './keepers.ts';
 import { forgetSites } from './site-access.ts';
 import { usesOwnCertificate } from '../server/own-certificate.ts';
@@ -29,51 +29,40 @@ import {
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import { must } from './database.ts';
 import { handBack, logOf } from './starter.ts';
-import { acceptedFile, hostFile } from '../server/host-files.ts';
+import { hostFile } from '../server/host-files.ts';
 import { checkRelease } from './former-setup.ts';
 
-const OWN_FILES = [
-  passwordFile,
-  serviceFile,
-  sharedSettingsFile,
-  minCopiesFile,
-  slotRecordFile,
-  poolersFile,
-  hostFile,
-  acceptedFile,
-];
+const OWN_FILES = [passwordFile, serviceFile, hostFile, slotRecordFile, ...OPTION_FILES];
+
+export interface ReleaseOptions {
+  readonly ticket: string;
+  /** Keep no option for the next setup, and delete those of an earlier release. */
+  readonly forgets: boolean;
+  /** The site will be set up again, so the poolers on its host stay in the list. */
+  readonly keepsPoolers: boolean;
+}
 
 /** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
-export const releaseServer = (context: OperationContext, ticket: string): HostOperation =>
-  hostOperation(context, { name: 'release', ticket }, releaseWork);
+export const releaseServer = (context: OperationContext, options: ReleaseOptions): HostOperation =>
+  hostOperation(context, { name: 'release', ticket: options.ticket }, (database) =>
+    releaseWork(database, options),
+  );
 
-async function releaseWork(database: LocalDatabase): Promise<HostWork> {
+async function releaseWork(
+  database: LocalDatabase,
+  { forgets, keepsPoolers }: ReleaseOptions,
+): Promise<HostWork> {
   const { context, ticket, self, copies, record } = database;
+  const forgetting = forgets ? forgetSteps(database) : [];
   if (record === null)
-    return { steps: [], results: [`this host has no PostgreSQL server for ticket "${ticket}"`] };
+    return {
+      steps: forgetting,
+      results: [`this host has no PostgreSQL server for ticket "${ticket}"`],
+    };
   const server = await findServer(record.pgdata, null);
   const isPrimary = copies.holder === self;
-  await refuseWithOwnPoolers(await keepersOf(context, ticket)());
-  const unusable = unusableData(server);
-  if (unusable !== null)
-    throw new PostgresFailure(
-      `${unusable.detail}; first copy it again: geo postgres standby ${ticket} --replace-data`,
-    );
-  const fault = isPrimary ? await faultOfOwnData(database) : null;
-  if (fault !== null)
-    throw new PostgresFailure(
-      `this site holds the ticket, but its server must not become writable: ${fault}`,
-      'postgres-wrong-site',
-    );
-  await checkRelease(database, server, isPrimary);
-  if ((await configured(server, 'listen_addresses')) === 'localhost')
-    database.warn(
-      `without geobooth, the server listens only on localhost; for clients on other hosts, set listen_addresses in ${server.config}`,
-    );
-  if (usesOwnCertificate(server))
-    database.warn(
-      `without geobooth, the server has no TLS; if clients require it, give it a certificate in ${server.config}`,
-    );
+  if (!keepsPoolers) await refuseWithOwnPoolers(await keepersOf(context, ticket)());
+  await checkData(database, server, isPrimary);
   const keepOthersDown: HostStep = {
     what: 'record that the other sites are behind, so that none of them takes over',
     run: async () => {
@@ -84,6 +73,7 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
     },
   };
   const steps: readonly HostStep[] = [
+    ...(forgets ? forgetting : [keepStep(database, server)]),
     {
       what: `stop the server, and delete the resource ${resourceId(database)}`,
       run: (signal) => deleteResource(database, signal),
@@ -104,7 +94,40 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
   const state = isPrimary
     ? 'it is writable, and has no standby'
     : 'it is read-only, and no longer receives changes';
-  return { steps, results: [`geobooth no longer runs the server in ${server.pgdata}: ${state}`] };
+  const results = [`geobooth no longer runs the server in ${server.pgdata}: ${state}`];
+  if (!forgets)
+    results.push(
+      `its options, with any passwords of poolers, are kept for the next setup; to delete them: ${forgetCommand(database)}`,
+    );
+  return { steps, results };
+}
+
+async function checkData(
+  database: LocalDatabase,
+  server: FoundServer,
+  isPrimary: boolean,
+): Promise<void> {
+  const { ticket } = database;
+  const unusable = unusableData(server);
+  if (unusable !== null)
+    throw new PostgresFailure(
+      `${unusable.detail}; first copy it again: geo postgres standby ${ticket} --replace-data`,
+    );
+  const fault = isPrimary ? await faultOfOwnData(database) : null;
+  if (fault !== null)
+    throw new PostgresFailure(
+      `this site holds the ticket, but its server must not become writable: ${fault}`,
+      'postgres-wrong-site',
+    );
+  await checkRelease(database, server, isPrimary);
+  if ((await configured(server, 'listen_addresses')) === 'localhost')
+    database.warn(
+      `without geobooth, the server listens only on localhost; for clients on other hosts, set listen_addresses in ${server.config}`,
+    );
+  if (usesOwnCertificate(server))
+    database.warn(
+      `without geobooth, the server has no TLS; if clients require it, give it a certificate in ${server.config}`,
+    );
 }
 
 /** A volume that has become read-only must not prevent the release. */

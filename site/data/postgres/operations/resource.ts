@@ -1,9 +1,12 @@
 /** The resource with which the cluster of this site runs the server. */
+import * as Type from 'typebox';
+import type { Static } from 'typebox';
 import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
 import { databaseId } from '../apply/databases.ts';
 import { forgetLosslessTimelines } from '../server/lossless-timelines.ts';
+import { filterValues } from '../../../../core/apply/parts.ts';
 import { KILL_META } from '../../../../core/base/kill-target.ts';
-import { err } from '../../../../core/base/problem.ts';
+import { err, ok } from '../../../../core/base/problem.ts';
 import { agentFacts } from '../../../../core/client/cluster/agent-catalog.ts';
 import { openCluster, type CibSource } from '../../../../core/client/cluster/cib-source.ts';
 import { cleanUp } from '../../../../core/client/cluster/clean-up.ts';
@@ -12,15 +15,25 @@ import { createTiedResource } from '../../../../core/client/cluster/tied-resourc
 import { troublesAfter } from '../../../../core/client/cluster/troubles-after.ts';
 import { untilIdle } from '../../../../core/client/cluster/wait-until-idle.ts';
 import { deleteResources } from '../../../../core/cluster/cib/edit/delete-resource.ts';
-import { findResource } from '../../../../core/cluster/cib/edit/document.ts';
+import { findResource, idOf, withoutChildren } from '../../../../core/cluster/cib/edit/document.ts';
 import { disableResources, enableResources } from '../../../../core/cluster/cib/edit/meta.ts';
 import { updateResource } from '../../../../core/cluster/cib/edit/update-resource.ts';
-import { attribute, descendantsNamed } from '../../../../core/cluster/xml/element.ts';
+import { pairsIn } from '../../../../core/cluster/cib/edit/name-values.ts';
+import { putBack, setAside } from '../../../../core/cluster/cib/edit/set-aside.ts';
+import {
+  attribute,
+  childElements,
+  descendantsNamed,
+  writeXml,
+} from '../../../../core/cluster/xml/element.ts';
+import { readXml } from '../../../../core/cluster/xml/read.ts';
 import { onlyOnThisNode } from '../../any-kind/own-site.ts';
 import { must } from './database.ts';
 import type { FoundServer } from './find-server.ts';
 import type { HostStep, LocalDatabase } from './host-steps.ts';
 import { logOf } from './starter.ts';
+
+type Texts = Readonly<Record<string, string>>;
 
 const AGENT = { standard: 'ocf', provider: 'geobooth', type: 'postgres' } as const;
 const RETRY_META = 'failure-timeout';
@@ -40,11 +53,87 @@ const edit = async ({ context }: LocalDatabase, change: Change): Promise<CibSour
 export const hasResource = async (database: LocalDatabase): Promise<boolean> =>
   findResource((await readCluster(database)).root, resourceId(database)) !== null;
 
-/** It is created disabled, and in one write with its constraints. */
+export const KeptResource = Type.Object({
+  /** Without those that describe the installation. */
+  parameters: Type.Record(Type.String(), Type.String()),
+  isPacemaker: Type.Boolean(),
+  /** The clone and its constraints; absent: the resource was deleted before the release. */
+  xml: Type.Optional(Type.String()),
+});
+export type KeptResource = Static<typeof KeptResource>;
+
+export type Lag = Pick<PostgresOffer, 'maxLag' | 'distantLag'>;
+
+export const lagOf = ({
+  parameters: { max_lag: maxLag, distant_lag: distantLag },
+}: KeptResource): Lag => ({
+  ...(maxLag && { maxLag }),
+  ...(distantLag && { distantLag }),
+});
+
+const withoutLag = (kept?: KeptResource): Texts =>
+  filterValues(kept?.parameters ?? {}, (_, name) => !name.endsWith('_lag'));
+
+export async function keptResource(
+  database: LocalDatabase,
+  server: FoundServer,
+): Promise<KeptResource> {
+  const { root, isPacemaker = false } = await readCluster(database);
+  const [found, aside] = [
+    findResource(root, resourceId(database)),
+    setAside(root, cloneId(database)),
+  ];
+  const { maxLag = '', distantLag = '' } = database.record?.offer ?? {};
+  if (found === null || aside === null)
+    return { parameters: { max_lag: maxLag, distant_lag: distantLag }, isPacemaker };
+  const own = pairsIn(found.element, 'instance_attributes').filter(([name, value]) =>
+    name === 'log'
+      ? value !== logOf(server)
+      : /^(?:max_lag|distant_lag|keep_wal|address)$/.test(name),
+  );
+  return { parameters: Object.fromEntries(own), isPacemaker, xml: writeXml(aside) };
+}
+
+/** `hasLag`: the resource gets the kept kind of replication. */
+export function keptTexts(kept: KeptResource, hasLag: boolean): readonly string[] {
+  const { maxLag: lag, distantLag } = lagOf(kept);
+  const replication = lag
+    ? `asynchronous replication with max-lag ${lag}`
+    : `replication ${distantLag ? `nearby with max-lag ${distantLag}` : 'everywhere'}`;
+  return [
+    ...(hasLag ? [replication] : []),
+    ...Object.entries(withoutLag(kept)).map((pair) => pair.join('=')),
+    ...(kept.xml === undefined
+      ? []
+      : ['the operations, meta attributes and constraints of the resource']),
+  ];
+}
+
+/** The timeouts and constraints of one kind of cluster do not suit the other kind. */
+const asKept =
+  (database: LocalDatabase, parameters: Texts, kept?: KeptResource): Change =>
+  (root, isPacemaker) => {
+    if (kept?.xml === undefined || kept.isPacemaker !== (isPacemaker === true))
+      return ok({ root, warnings: [] });
+    const aside = must(readXml(kept.xml));
+    // `geo apply` has planned to create its own constraints, and would find its plan outdated.
+    const planned = childElements(aside).filter(
+      (one) => database.isFromFile === true && idOf(one).startsWith('apply-'),
+    );
+    const restored = putBack(root, withoutChildren(aside, planned));
+    const updated = withOptions({}, {}, { max_lag: '', distant_lag: '', ...parameters })(database)(
+      restored,
+      isPacemaker,
+    );
+    return updated.ok ? disableResources(updated.value.root, [cloneId(database)]) : updated;
+  };
+
+/** It is created disabled, and in one write with its constraints. `offer` decides the lag. */
 export async function createResource(
   database: LocalDatabase,
   server: FoundServer,
   offer: PostgresOffer,
+  kept?: KeptResource,
 ): Promise<void> {
   const { ticket, context } = database;
   const { pgdata, bindir, config } = server;
@@ -58,6 +147,7 @@ export async function createResource(
     port: String(offer.port),
     log: logOf(server),
     keep_wal: offer.keepWal,
+    ...withoutLag(kept),
     ...(offer.maxLag === undefined ? {} : { max_lag: offer.maxLag }),
     ...(offer.distantLag === undefined ? {} : { distant_lag: offer.distantLag }),
   };
@@ -76,16 +166,21 @@ export async function createResource(
     ticket,
     false,
   );
-  await edit(database, (root, isPacemaker) => {
-    const created = create(root, isPacemaker);
-    const adapt = isPacemaker ? onlyOnThisNode(cloneId(database)) : allowSlowStops(database);
-    const adapted = created.ok ? adapt(created.value.root, isPacemaker) : created;
-    return adapted.ok && isPacemaker ? retryFailures(database)(adapted.value.root, true) : adapted;
-  });
+  await edit(database, (root, isPacemaker) =>
+    [
+      ...(isPacemaker
+        ? [onlyOnThisNode(cloneId(database)), retryFailures(database)]
+        : [allowSlowStops(database)]),
+      asKept(database, values, kept),
+    ].reduce(
+      (last, change) => (last.ok ? change(last.value.root, isPacemaker) : last),
+      create(root, isPacemaker),
+    ),
+  );
 }
 
 const withOptions =
-  (meta: Readonly<Record<string, string>>, timeouts: Readonly<Record<string, string>> = {}) =>
+  (meta: Texts, timeouts: Texts = {}, parameters: Texts = {}) =>
   (database: LocalDatabase): Change =>
   (root) =>
     updateResource(
@@ -93,7 +188,7 @@ const withOptions =
       {
         id: resourceId(database),
         agent: agentFacts(AGENT),
-        parameters: new Map(),
+        parameters: new Map(Object.entries(parameters)),
         operations: Object.entries(timeouts).map(([name, timeout]) => ({
           name,
           options: new Map([['timeout', timeout]]),

@@ -4,7 +4,7 @@ import { readAsOwner, removeAsOwner } from '../../../../core/host/owned-files.ts
 import { basicPolicy, hasWeakRule, newestPolicy } from '../decide/access-policy.ts';
 import { closingLine } from '../decide/hba-lines.ts';
 import { isWithin } from '../decide/networks.ts';
-import type { AccessWish, StoredAccess } from '../documents/access.ts';
+import type { AccessPolicy, AccessWish, StoredAccess } from '../documents/access.ts';
 import type { KeeperNote } from '../documents/notes.ts';
 import { accessFile, readAccess, writeAccess } from '../server/access-file.ts';
 import { obstacleToPolicy, readAccessRules } from '../server/access-rules.ts';
@@ -49,8 +49,9 @@ export async function firstAccess(
   { context, copies, self }: LocalDatabase,
   server: Server,
   wish: AccessWish,
+  kept: AccessPolicy = basicPolicy,
 ): Promise<StoredAccess> {
-  const policy = { ...policyFor(basicPolicy, wish), version: Date.now() };
+  const policy = { ...policyFor(kept, wish), version: Date.now() };
   const others = copies.sites.filter(({ isSelf }) => !isSelf).map(({ address }) => address);
   const { isPacemaker } = must(await openCluster(context.here()));
   const host = (isPacemaker === true ? await sourceAddress(others[0] ?? self) : null) ?? self;

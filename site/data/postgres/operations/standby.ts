@@ -51,6 +51,7 @@ import {
 } from './host-steps.ts';
 import { memberAt, type OperationContext } from '../../../../core/operations/context.ts';
 import { must } from './database.ts';
+import { forgetSteps, keptAtStandby, readKept } from './kept-options.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 import { comparisonStep } from './accept.ts';
 import type { StoredAccess } from '../documents/access.ts';
@@ -125,7 +126,7 @@ async function standbyWork(database: LocalDatabase, options: StandbyOptions): Pr
       `nothing is copied, because the standby is current; to copy it nevertheless, first run: geo resource disable ${resourceId(database)}-clone --wait`,
     );
   const result = `PostgreSQL ${String(server.version)} in ${server.pgdata} follows ${holder} as a standby of ticket "${ticket}"`;
-  return { steps, results: [result] };
+  return { steps: [...steps, ...forgetSteps(database)], results: [result] };
 }
 
 async function fetchOffer(
@@ -190,7 +191,7 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
   const configuration =
     isSetUp || offer.isConfigInData || !canCopyConfiguration(database, server, note)
       ? []
-      : [configurationStep(server, primary, suffix)];
+      : [configurationStep(server, primary, suffix, readKept(database)?.hostValues)];
   const hasData = contentOf(server, pgdata).some((name) => name !== 'pg_wal');
   if (hasData && !standby.replacesData) {
     const isBackup = await checkAdoption(standby, () =>
@@ -202,7 +203,7 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
       ...stopSteps(database, standby),
       ...(isBackup ? configuration : []),
       adoptStep(standby),
-      startStep(database, standby, access),
+      ...(await startSteps(database, standby, access)),
     ];
   }
   const { waldir: given, onProgress = (): void => undefined } = standby;
@@ -221,7 +222,7 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
     ...(isSetUp ? [...stops, stage] : [stage, ...stops]),
     install,
     ...configuration,
-    startStep(database, standby, access),
+    ...(await startSteps(database, standby, access)),
   ];
 }
 
@@ -357,22 +358,26 @@ function stopSteps(
   ];
 }
 
-const startStep = (
+async function startSteps(
   database: LocalDatabase,
   { server, record, isSetUp }: Standby,
   access: StoredAccess,
-): HostStep => ({
-  what: `start the standby as the resource ${resourceId(database)}, listening on the network`,
-  run: async (signal) => {
-    removeAsOwner(server.owner, timelineFile(server));
-    await allowSites(server, access);
-    if (!isSetUp) await createResource(database, server, record.offer);
-    await startResource(database, signal);
-  },
-  undo: async (signal) => {
-    if (isSetUp) return stopResource(database, signal);
-    await deleteResource(database, signal);
-    await forgetSites(server);
-    setOwnLines(server, server.config, {});
-  },
-});
+): Promise<readonly HostStep[]> {
+  const { steps, offer, resource } = await keptAtStandby(database, server, record.offer, isSetUp);
+  const start: HostStep = {
+    what: `start the standby as the resource ${resourceId(database)}, listening on the network`,
+    run: async (signal) => {
+      removeAsOwner(server.owner, timelineFile(server));
+      await allowSites(server, access);
+      if (!isSetUp) await createResource(database, server, offer, resource);
+      await startResource(database, signal);
+    },
+    undo: async (signal) => {
+      if (isSetUp) return stopResource(database, signal);
+      await deleteResource(database, signal);
+      await forgetSites(server);
+      setOwnLines(server, server.config, {});
+    },
+  };
+  return [...steps, start];
+}

@@ -35,7 +35,7 @@ import {
   type PoolerAccess,
   withFile,
 } from './operate.ts';
-import { readPoolers, storedText, writePoolers } from './record-file.ts';
+import { readPoolers, storedText, writePoolers } from '../server/poolers-file.ts';
 
 export interface PoolerControl {
   readonly resource: Resource;

@@ -38,22 +38,28 @@ export const keyringOf = ({ offer, keyring }: PostgresRecord): Keyring => ({
 export const recordPath = (stateDir: string, ticket: string): string =>
   statePath(stateDir, 'postgres/*.json', encodeURIComponent(ticket));
 
+/** A JSON file in the state directory. undefined: it does not exist. null: it is damaged. */
+export function readOwnJson(path: string): unknown {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8'));
+  } catch (thrown) {
+    if (errnoCode(thrown) === 'ENOENT') return undefined;
+    // The message of a syntax error would quote the password.
+    if (thrown instanceof SyntaxError) return null;
+    throw thrown;
+  }
+}
+
 /** null: there is none. Throws if the file is damaged. */
 export function readRecord(stateDir: string, ticket: string): PostgresRecord | null {
   const path = recordPath(stateDir, ticket);
-  let record: unknown = null;
-  try {
-    record = JSON.parse(readFileSync(path, 'utf8'));
-  } catch (thrown) {
-    if (errnoCode(thrown) === 'ENOENT') return null;
-    // The message of a syntax error would quote the password.
-    if (!(thrown instanceof SyntaxError)) throw thrown;
-  }
+  const record = readOwnJson(path);
+  if (record === undefined) return null;
   if (Check(PostgresRecord, record)) return record;
   throw new Error(`${path} is damaged; restore it from a backup, or delete it`);
 }
 
-const textOf = (record: PostgresRecord): string => `${JSON.stringify(record, null, 2)}\n`;
+const textOf = (record: object): string => `${JSON.stringify(record, null, 2)}\n`;
 
 /** For the keeper, which cannot write in other threads, because it changes its user all the time. It never creates a record. */
 export function storeKeyring(stateDir: string, ticket: string, whole: Keyring): void {
@@ -69,13 +75,14 @@ export function storeKeyring(stateDir: string, ticket: string, whole: Keyring): 
 }
 
 /** null removes the file. */
-export async function writeRecord(
+export async function writeOwnJson(path: string, content: object | null): Promise<void> {
+  if (content === null) return rm(path, { force: true });
+  await makeFolder(dirname(path), 0o700);
+  await writeFileAtomic(path, textOf(content), 0o600);
+}
+
+export const writeRecord = (
   stateDir: string,
   ticket: string,
   record: PostgresRecord | null,
-): Promise<void> {
-  const path = recordPath(stateDir, ticket);
-  if (record === null) return rm(path, { force: true });
-  await makeFolder(dirname(path), 0o700);
-  await writeFileAtomic(path, textOf(record), 0o600);
-}
+): Promise<void> => writeOwnJson(recordPath(stateDir, ticket), record);

@@ -4,9 +4,8 @@ import { Check } from 'typebox/schema';
 import { PoolerRecord, Pooler, SiteServer } from '../documents/poolers.ts';
 import { parseJson } from '../../../../core/base/json.ts';
 import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
-import { poolersFile } from '../server/server.ts';
+import { poolersFile, type Server } from './server.ts';
 import { noPoolers, type StoredPoolers } from '../decide/poolers.ts';
-import type { Resource } from '../agent/resource.ts';
 
 const Stored = Type.Object({
   ...PoolerRecord.properties,
@@ -16,7 +15,7 @@ const Stored = Type.Object({
 });
 
 /** If the file is missing or damaged, the other sites have the record. */
-export function readPoolers(resource: Resource): StoredPoolers {
+export function readPoolers(resource: Server & { readonly isPresent: boolean }): StoredPoolers {
   const bytes = resource.isPresent ? readAsOwner(resource.owner, poolersFile(resource)) : null;
   const stored = parseJson(Buffer.from(bytes ?? '', 'latin1').toString());
   return { ...(Check(Stored, stored) ? stored : noPoolers), leadsTo: {} };
@@ -26,7 +25,7 @@ export function readPoolers(resource: Resource): StoredPoolers {
 export const storedText = ({ leadsTo: _leadsTo, ...stored }: StoredPoolers): string =>
   `${JSON.stringify(stored)}\n`;
 
-export const writePoolers = (resource: Resource, record: StoredPoolers): void =>
+export const writePoolers = (resource: Server, record: StoredPoolers): void =>
   writeAsOwner(
     resource.owner,
     poolersFile(resource),
