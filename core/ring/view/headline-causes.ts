@@ -7,7 +7,7 @@ import { ticketIn } from '../report/member-report.ts';
 import type { Trouble } from '../report/named-state.ts';
 import type { Finding, Verdict } from './explanation.ts';
 import { waitAt } from './gate-text.ts';
-import { serviceAt } from './service-state.ts';
+import { isUntied, serviceAt } from './service-state.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
 
 type Test = (found: Finding) => boolean;
@@ -84,8 +84,9 @@ function ofHolder(facts: VerdictFacts): Test {
   const { ticket, holder } = facts;
   if (holder === null) return () => false;
   const { state, weight } = serviceAt(holder, facts);
-  const { obstacles = [] } = ticketIn(holder.report, ticket.ticket) ?? {};
-  const isImpaired = state !== 'up' || weight === 'notice';
+  const report = ticketIn(holder.report, ticket.ticket);
+  const obstacles = report?.obstacles ?? [];
+  const isImpaired = state !== 'up' || weight === 'notice' || isUntied(report);
   return (found) =>
     (weight === 'warning' && concernsClients(found)) ||
     (found.member === holder.address &&

@@ -29,6 +29,7 @@ const unmanaged = {
   resources: web('started', { isUnmanaged: true }),
   obstacles: [problem('resource-unmanaged', 'manage')],
 };
+const untied = { resources: [], obstacles: [problem('nothing-tied', 'tie')] };
 const nobody = { state: 'nobody', leader: null, isHeldHere: false, role: 'init' } as const;
 const idle = { isHeldHere: false, resources: web('stopped') };
 const pause = { site: '192.0.2.11', cause: 'cannot-stop' } as const;
@@ -50,6 +51,7 @@ test.each<[string, KnowledgePlan, string | null]>([
   ['but it has resource-unmanaged', ring(unmanaged, {}), 'manage'],
   ['failover is paused', ring(unmanaged, {}, { ticket: { pause } }), 'manage'],
   ['but it has pooler', ring({ warnings: [archive, problem('pooler-failing', 'fix')] }, {}), 'fix'],
+  ['no resource is tied', ring(untied, untied), 'tie'],
   ['manual ticket', ring({}, {}, { ticket: { mode: 'manual' } }), null],
   ['nobody holds it', ring(idle, {}, { ticket: nobody }), null],
   [
