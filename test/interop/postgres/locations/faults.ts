@@ -27,11 +27,11 @@ import {
 } from './four-hosts.ts';
 
 /** As in the example. */
-const MAX_LAG_BYTES = 64 << 20;
+export const MAX_LAG_BYTES = 64 << 20;
 
-const location: Role = (stage) => locationOf(stage.holder as Name);
-const neighbour = except(location, holder);
-const distant = except(sites, location);
+export const location: Role = (stage) => locationOf(stage.holder as Name);
+export const neighbour = except(location, holder);
+export const distant = except(sites, location);
 
 /** The primary must continue once it has marked these sites. */
 const without = (who: Role, fault: DatabaseStep): Trial<DatabaseStage> => ({
@@ -48,7 +48,7 @@ const without = (who: Role, fault: DatabaseStep): Trial<DatabaseStage> => ({
   endsAt: holder,
 });
 
-const moveAway: DatabaseStep = (stage) =>
+export const moveAway: DatabaseStep = (stage) =>
   stage.lab.say(
     distant(stage)[0] as Name,
     `geo move db ${paris.includes(stage.holder) ? 'lyon' : 'paris'}`,
