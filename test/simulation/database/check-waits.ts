@@ -44,7 +44,9 @@ export function checkWaits(world: DatabaseWorld, scene: CheckScene) {
   };
   const checkWait = (primary: DatabaseSite, nowMs: number): void => {
     stopped = primary.process?.role === 'primary' && !primary.process.shutdown ? null : primary;
-    const sinceMs = Math.min(book.acknowledgedMs, primary.process?.commits[0]?.atMs ?? nowMs);
+    const oldestMs = Math.min(...sites.map(({ process }) => process?.commits[0]?.atMs ?? nowMs));
+    // With `min-copies`, the time since the last commit may include a wait that has ended.
+    const sinceMs = world.minCopies > 1 ? oldestMs : Math.min(book.acknowledgedMs, oldestMs);
     if (stopped !== null && isSendingToTarget()) askedMs = nowMs + WAIT_MS_MAX;
     if (nowMs - sinceMs <= WAIT_MS_MAX || nowMs - askedMs < ASK_EVERY_MS) return;
     askedMs = nowMs;
@@ -60,7 +62,8 @@ export function checkWaits(world: DatabaseWorld, scene: CheckScene) {
     },
     tick: (): void => {
       const [nowMs, { primary }] = [scene.nowMs(), book];
-      const isDisturbed = others.size > 0 || nowMs < calmFromMs;
+      const isDisturbed =
+ others.size > 0 || nowMs < calmFromMs || book.acknowledgedMs < calmFromMs - AFTERMATH_MS;
       hasMoved ||=
         isDisturbed || scene.plan.items.some(({ kind, atMs }) => kind === 'move' && atMs < nowMs);
       first ??= primary;
