@@ -58,6 +58,7 @@ export const computed = () => [
   simulation('short-leases', 30),
   simulation('witness', 20),
   simulation('locations', 20),
+  simulation('slow-links', 40),
   simulation('postgres', 10),
   simulation(null, 40),
   parsers,

@@ -206,6 +206,8 @@ function endedOutage(before: WatchedService, startEpochMs: number, scene: Scene)
       (one) =>
         startEpochMs > 0 &&
         one.startEpochMs === startEpochMs &&
+        // An outage that needs no restart has the same start as the one before it.
+        one.toEpochMs > (before.record.open?.fromEpochMs ?? 0) &&
         (one.noticedEpochMs ?? one.fromEpochMs) >= before.record.seenEpochMs - SEEN_STEP_MS,
     );
   const outage = before.record.open ?? theirs ?? outageSince(before, scene, false);

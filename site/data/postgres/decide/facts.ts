@@ -14,6 +14,8 @@ import type { HostFacts } from './host-differences.ts';
 
 export interface KeeperFacts {
   readonly nowMs: number;
+  /** The wall clock, only for reports. */
+  readonly epochMs?: number;
   readonly setup: KeeperSetup;
   /** What the cluster wants. `promote` lasts as long as that action of the agent. With `stopped`, the keeper leaves the server alone. */
   readonly intent: 'stopped' | 'standby' | 'promote' | 'primary';

@@ -3,7 +3,6 @@ import { sizeText } from '../../../../core/base/byte-size.ts';
 import { spanText } from '../../../../core/base/span.ts';
 import { commitWaitOf, isReleasePending, isStandbyMissing } from './commit-wait.ts';
 import type { Data, RunningServer, SessionFacts } from './facts.ts';
-import { NO_STANDBY } from './names.ts';
 import { canReleaseCommits, sendersOf } from './replication.ts';
 import type { Site } from './ring-record.ts';
 import { lastedMs, timeLeftText, type PrimaryRound } from './round.ts';
@@ -20,6 +19,8 @@ export interface Outage {
   readonly why: string;
   readonly figures?: string;
   readonly next?: string;
+  /** For how long it had lasted when it was found, if that is known. */
+  readonly forMs?: number;
   /** A move would not end it sooner than this keeper does. */
   readonly staysHere?: boolean;
 }
@@ -41,29 +42,27 @@ export function outageOfPrimary(
   // An idle database has no commit that could wait.
   const isMissing = isStandbyMissing(session) && lastedMs(round, 'blocked') >= STALLED_MS;
   const lacksCopies = minCopiesOf(round) > 1 && (sites.length > 0 || isStandbyMissing(session));
-  const isHopeless =
-    lacksCopies && (session.names.includes(NO_STANDBY) || presentSites(round) < minCopiesOf(round));
+  const isHopeless = lacksCopies && lacksStandbys(round, session);
   const figures = figuresOf(round, data);
   if (wait.ageMs < STALLED_MS && !isMissing && !isHopeless) return null;
   const cause = `commits wait for ${waitsFor(round)}`;
   if (!lacksCopies) {
     const staysHere = mayDecide && sites.length > 0 && canReleaseCommits(round);
-    return { why: cause, figures, staysHere };
+    return { why: cause, figures, forMs: wait.ageMs, staysHere };
   }
   return {
     why: `${cause}, because of min-copies ${String(minCopiesOf(round))}`,
     figures,
+    forMs: wait.ageMs,
     next: `geo postgres config ${round.setup.ticket} min-copies=1`,
     staysHere: mayDecide,
   };
 }
 
-const presentSites = ({ ring, server }: PrimaryRound): number =>
-  1 +
-  (ring?.others ?? []).filter(
-    ({ isPresent, slot }) =>
-      isPresent || server?.session?.senders.some(({ name }) => name.startsWith(slot)),
-  ).length;
+/** No commit can succeed, whatever the keeper does. */
+const lacksStandbys = (round: PrimaryRound, { senders, names }: SessionFacts): boolean =>
+  senders.filter(({ name, isStreaming }) => isStreaming && names.includes(name)).length + 1 <
+  minCopiesOf(round);
 
 function outageOfServer(round: PrimaryRound, { session, login }: RunningServer): string | null {
   const { memory, nowMs, diskSilentMs } = round;

@@ -11,6 +11,14 @@ const TEXT_MAX = 900;
 export const bounded = (findings: readonly KeeperFinding[]): KeeperFinding[] =>
   findings.slice(0, 12).map((one) => ({ ...one, message: one.message.slice(0, TEXT_MAX) }));
 
+const faultTimeOf = (
+  { epochMs }: KeeperRound,
+  stall: Outage | null,
+): Pick<KeeperReport, 'faultEpochMs'> =>
+  epochMs === undefined || stall?.forMs === undefined
+    ? {}
+    : { faultEpochMs: Math.round(epochMs - stall.forMs) };
+
 export function reportOf(
   round: KeeperRound,
   verdict: { readonly isFinal: boolean; readonly refusal: string | null },
@@ -45,6 +53,7 @@ export function reportOf(
         : { preparation: { ...preparation, text: preparation.text.slice(0, TEXT_MAX) } }),
     },
     ...(outage === null ? {} : { outage: outage.slice(0, TEXT_MAX) }),
+    ...faultTimeOf(round, stall),
     ...(isFollower(round) && servesReads(round) && { servesReads: true }),
     obstacles: bounded(obstacles),
     warnings: bounded(warnings),

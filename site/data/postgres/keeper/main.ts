@@ -213,6 +213,7 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
       host: observeHost(watched.target, given),
       setup,
       nowMs,
+      epochMs: Date.now(),
       poolers: poolers.record,
     });
     finished.splice(0, given.outcomes.length);

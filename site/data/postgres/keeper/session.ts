@@ -40,17 +40,17 @@ export type Activity = Static<typeof Activity>;
 
 export const IS_CONFLICT = `backend_type = 'startup' and (wait_event_type in ('Lock', 'BufferPin') or wait_event like 'RecoveryConflict%')`;
 
-/** A setting for the keeper's own role or database hides the default of the server. */
-const IS_COMMIT_SAFE = `case when current_setting('synchronous_commit') in ('on', 'remote_apply') then true
-  else (select source in ('user', 'database', 'database user') from pg_settings where name = 'synchronous_commit')
-    and not exists (select from pg_file_settings where lower(name) = 'synchronous_commit' and applied and setting !~* '^(on|true|yes|1|remote_apply)$') end`;
+/** A setting for the keeper's own role or database hides the default of the server, and the owner of a database can make one. */
+const COMMIT_MODE = `select case when source not in ('user', 'database', 'database user') then setting
+  else coalesce((select lower(setting) from pg_file_settings where lower(name) = 'synchronous_commit' and applied order by seqno desc limit 1), 'on') end "mode"
+  from pg_settings where name = 'synchronous_commit'`;
 
 /** The server ignores the case when it compares the name of a standby. `COMMIT PREPARED` waits without a transaction of its own. */
-const ACTIVITY = `select pg_is_in_recovery() "isStandby",
+const ACTIVITY = `with commits as materialized (${COMMIT_MODE}) select pg_is_in_recovery() "isStandby",
   case when pg_is_in_recovery() then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) else pg_current_wal_flush_lsn() end - '0/0' "flushLsn",
   case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end - '0/0' "recordLsn",
   current_setting('synchronous_standby_names') "names",
-  ${IS_COMMIT_SAFE} "isCommitSafe",
+  (table commits) ~ '^(on|true|yes|1|remote_apply)$' "isCommitSafe",
   count(*) filter (where wait_event in ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream')) > 0 "isReplayIdle",
   exists (select from pg_stat_wal_receiver where status = 'streaming') "isStreaming",
   count(*) filter (where lower(wait_event) in ('walwrite', 'walsync') and backend_xid is not null) > 0 "waitsForDisk",
@@ -60,7 +60,7 @@ const ACTIVITY = `select pg_is_in_recovery() "isStandby",
   coalesce(min(pid) filter (where wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')), 0) sleeper,
   (select coalesce(json_agg(sender), '[]') from (select pid, lower(application_name) "name", usename is distinct from '${ROLE}' "isForeign", state = 'streaming' and flush_lsn is not null "isStreaming",
       sync_priority > 0 "isAwaited", exists (select from pg_replication_slots where active_pid = pid) "hasSlot",
-      coalesce(case current_setting('synchronous_commit') when 'remote_apply' then replay_lsn else flush_lsn end - '0/0', 0) "flushLsn",
+      coalesce(case (table commits) when 'remote_apply' then replay_lsn else flush_lsn end - '0/0', 0) "flushLsn",
       coalesce(replay_lsn - '0/0', 0) "replayLsn"
     from pg_stat_replication where application_name ~* '^geobooth_') sender) senders
   from pg_stat_get_activity(null)`;

@@ -26,6 +26,7 @@ import {
   type DatabaseStage,
   type DatabaseStep,
 } from '../stage.ts';
+import { expectNoWalGap, startWalReceiver } from '../wal-receiver.ts';
 import { distant, location, MAX_LAG_BYTES, moveAway, neighbour } from './faults.ts';
 import {
   exampleFile,
@@ -101,9 +102,10 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
 
   beforeAll(async () => {
     lab = await makeFourHosts();
-    const options = `postgres:\n      min-copies: ${String(minCopies)}\n      slots: [backups]`;
+    const options = `postgres:\n      min-copies: ${String(minCopies)}`;
     await lab.apply(exampleFile(replication).replace('postgres:', options));
     await lab.hosts.network.limitRate(paris, lyon, BITS_PER_SECOND);
+    await startWalReceiver(lab.hosts, servers);
     await lab.hosts.startWriter(servers);
     await lab.hosts.ledger.nextCommit();
     watch = watchStatus(untrueCheckMs, 1000);
@@ -129,6 +131,7 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
       watch.claims.flatMap(({ answer }) => answer ?? []),
       'untrue checks',
     ).toEqual([]);
+    await expectNoWalGap(hosts, stage.holder);
     const missing = (await databaseOn(hosts).lost(stage)).filter(({ id }) => !excused.has(id));
     const struckLsn = writtenLsn;
     writtenLsn = null;

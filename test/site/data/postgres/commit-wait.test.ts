@@ -86,6 +86,7 @@ test('a primary that cannot store the mark is down, and stays where it is', () =
   const { report } = nearbyKeeper('primary', everywhere)({ C: lagging(8) }, scene);
   expect(report).toMatchObject({
     outage: expect.stringContaining('the standby at C'),
+    faultEpochMs: 0,
     summary: { awaitsCatchUp: true },
   });
 });
@@ -122,6 +123,15 @@ describe('with `min-copies: 2`', () => {
     });
     expect(see({ B: dead, D: dead }, { data })).toMatchObject({ awaited: 'C', behind: 'BD' });
     expect(see({ B: dead, C: dead, D: dead })).toMatchObject({ names: '' });
+  });
+
+  test('a new primary is down until a standby streams', () => {
+    const absent = { sender: null };
+    const see = nearbyKeeper('primary', everywhere);
+    expect(
+      see({ B: absent, C: absent, D: absent }, { seconds: 0.1, data }).report.outage,
+    ).toBeDefined();
+    expect(see({ B: absent, C: absent }, { seconds: 0.1, data }).report.outage).toBeUndefined();
   });
 
   test('the last slow standby is not given up, and status says when it will have caught up', () => {

@@ -49,7 +49,12 @@ export function nearbyKeeper(intent: 'primary' | 'promote', setup = {}) {
   return (sites = {}, { seconds = 5, hasQuorum = true, ...scene } = {}) => {
     let promotion;
     for (const endMs = nowMs + 1000 * seconds; nowMs < endMs && !promotion; nowMs += 100) {
-      last = stepKeeper(last.memory, { nowMs, outcomes, ...factsWith(sites, scene) });
+      last = stepKeeper(last.memory, {
+        nowMs,
+        epochMs: nowMs,
+        outcomes,
+        ...factsWith(sites, scene),
+      });
       outcomes = last.actions.map((action) => ({
         action,
         failure: action.wanted && !hasQuorum ? 'no quorum' : undefined,
