@@ -63,7 +63,7 @@ export function checkWaits(world: DatabaseWorld, scene: CheckScene) {
     tick: (): void => {
       const [nowMs, { primary }] = [scene.nowMs(), book];
       const isDisturbed =
- others.size > 0 || nowMs < calmFromMs || book.acknowledgedMs < calmFromMs - AFTERMATH_MS;
+        others.size > 0 || nowMs < calmFromMs || book.acknowledgedMs < calmFromMs - AFTERMATH_MS;
       hasMoved ||=
         isDisturbed || scene.plan.items.some(({ kind, atMs }) => kind === 'move' && atMs < nowMs);
       first ??= primary;
