@@ -336,8 +336,10 @@ describeWith([...needs, ...programs], 'the page on running PostgreSQL', () => {
       async () => {
         await changesAt(one);
         return (
-          (await hosts.sql(two, 'select synced and not temporary from pg_replication_slots')) ===
-          't'
+          (await hosts.sql(
+            two,
+            "select synced and not temporary from pg_replication_slots where slot_name = 'changes'",
+          )) === 't'
         );
       },
       { ...PATIENCE, everyMs: 1000 },
