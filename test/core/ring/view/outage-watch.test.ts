@@ -257,3 +257,15 @@ test('an outage that another member has seen is recorded at the site that it nam
     { event: 'service-up', fields: { site: '192.0.2.12', downMs: 1000 } },
   ]);
 });
+
+test('an outage without a restart does not end with the previous one, which another member reports', () => {
+  const { sinceEpochMs: startEpochMs } = up;
+  const times = { fromEpochMs: START - 5000, toEpochMs: START - 1000, startEpochMs };
+  const outage = { ...times, isExact: true, isPlanned: false, why: 'a failover' };
+  const members = { ...at(1).members, 3: { report: { outages: { db: outage } } } };
+  const stalled = at(1, { isUnpromoted: true, wrong: 'cannot commit' });
+  expect(outagesIn([at(1), stalled, { ...at(1), members }]).at(-1)).toMatchObject({
+    event: 'service-up',
+    fields: { downMs: 10_000 },
+  });
+});
