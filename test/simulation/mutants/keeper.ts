@@ -85,7 +85,7 @@ export const keeperMutants: readonly Mutant[] = [
   outage(
     'keeper-hangs-unnoticed',
     'a keeper that hangs is not replaced',
-    'keeper-hangs-before-a-failover',
+    'keeper-hangs-before-a-mark',
     edit('supervision.ts', ': hungMs >= HUNG_MS', ': -hungMs >= HUNG_MS'),
   ),
   outage(
@@ -126,6 +126,30 @@ export const keeperMutants: readonly Mutant[] = [
     'a promotion that makes no progress may last for an hour',
     'promotion-hangs-while-the-primary-reboots',
     edit('progress.ts', 'const STUCK_MS = 45_000;', 'const STUCK_MS = 3_600_000;'),
+  ),
+  outage(
+    'keeper-keeps-a-slow-standby',
+    'commits wait for any standby that streams',
+    'bulk-load-over-a-slow-link',
+    edit('commit-wait.ts', 'HELD_MS_MAX = 4000;', 'HELD_MS_MAX = Infinity;'),
+  ),
+  outage(
+    'keeper-shuts-down-for-all',
+    'the shutdown of a move waits for every standby',
+    'move-beside-a-distant-standby-that-lags',
+    edit('step.ts', 'awaitedSenders: sendersForShutdown(round),', 'awaitedSenders: null,'),
+  ),
+  outage(
+    'keeper-counts-only-supporters',
+    'a promotion takes a neighbour that abstains for silent',
+    'neighbour-abstains-during-a-failover',
+    edit('ring-record.ts', 'view.sites[index]?.isPresent ??', ''),
+  ),
+  outage(
+    'keeper-runs-with-one-copy',
+    'a primary gives up its last standby despite min-copies',
+    'second-copy-is-lost-in-a-failover',
+    edit('slow-standbys.ts', '(data.minCopies ?? 1)', '1'),
   ),
   outage(
     'keeper-fetches-no-wal',

@@ -58,6 +58,12 @@ export const databaseScenarios: readonly Scenario[] = [
     plan: databasePlan({ items: [trouble('hung keeper', 'B', 10_000), powerCut('A', 10_100)] }),
   },
   {
+    name: 'keeper-hangs-before-a-mark',
+    story:
+      "The keeper of the primary hangs, and the standby's site then loses its power. Commits must continue.",
+    plan: databasePlan({ items: [trouble('hung keeper', 'A', 10_000), powerCut('B', 10_100)] }),
+  },
+  {
     name: 'keeper-is-upgraded-in-maintenance',
     story:
       "The keeper of the primary ends for an upgrade in maintenance mode, and the standby's host then goes down. Commits must continue.",
