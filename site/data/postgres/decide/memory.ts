@@ -126,8 +126,8 @@ export interface PrimaryState extends Holder {
   raiseAtMs: number;
   /** The archive may lack WAL before this position; 0: it does not; null: that is not known yet. */
   gapUntil: number | null;
-  /** What the archiver has to reach before that move. */
-  archiveGoal: { readonly move: string; readonly lsn: number } | null;
+  /** What the archiver and the standbys have to reach before that move. */
+  goal: { readonly move: string; readonly archivedLsn: number; readonly sentLsn: number } | null;
 }
 
 export type RoleState = StandbyState | CandidateState | PrimaryState;
@@ -240,7 +240,7 @@ const newPrimary = (holder: Holder): PrimaryState => ({
   recordLsn: 0,
   raiseAtMs: 0,
   gapUntil: null,
-  archiveGoal: null,
+  goal: null,
 });
 
 function standbyPartOf(state: Follower): StandbyState {

@@ -6,6 +6,7 @@ import { sizeText } from '../../../../core/base/byte-size.ts';
 import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
 import type { ComingMove } from '../../../../core/ring/member/keeper-requests.ts';
 import type { WalSender } from './facts.ts';
+import type { PrimaryState } from './memory.ts';
 import { currentSites, hasAllCommits } from './nearby.ts';
 import { holdClients } from './poolers.ts';
 import { hurryReplay } from './promotion.ts';
@@ -56,7 +57,7 @@ export function prepareMove(round: KeeperRound): KeeperSummary['preparation'] {
 }
 
 function prepareHome(round: PrimaryRound, { id }: ComingMove, target: Site): Progress {
-  const { state, inspection, warnings } = round;
+  const { inspection, warnings } = round;
   const archive = inspection?.archive ?? null;
   if (round.poolers?.pause?.purpose === id) return holdClients(round, id);
   if (warnings.some(({ code }) => code === 'archive-failing'))
@@ -64,27 +65,34 @@ function prepareHome(round: PrimaryRound, { id }: ComingMove, target: Site): Pro
   // Commits will wait until this site has fetched the last segment again, from its beginning. A server that archives
   // begins a new segment at its shutdown anyway.
   if (!hasCheckpoint(round, id, archive === null)) return busy('writes a checkpoint');
-  if (archive !== null) {
-    if (state.archiveGoal?.move !== id) state.archiveGoal = { move: id, lsn: archive.presentLsn };
-    if (archive.nextLsn < state.archiveGoal.lsn)
-      return busy(`archives ${String(archive.waitingFiles)} WAL files`);
-  }
+  const goal = goalOf(round, id);
+  if (archive !== null && archive.nextLsn < goal.archivedLsn)
+    return busy(`archives ${String(archive.waitingFiles)} WAL files`);
   if (target.note !== null) {
     const slots = unsyncedSlots(round, target);
     if (slots.length > 0) return busy(`copies the logical slots ${slots.join(', ')}`);
     if (target.note.checkpointFor !== id) return busy('waits for the checkpoint of the standby');
   }
-  return lastStage(round, id);
+  return lastStage(round, id, goal.sentLsn);
+}
+
+/** The checkpoint may have filled a segment, and WAL that new does not count as a lag yet. */
+function goalOf(round: PrimaryRound, move: string): NonNullable<PrimaryState['goal']> {
+  const { state, inspection, data } = round;
+  if (state.goal?.move === move) return state.goal;
+  const sentLsn = 'wal' in data ? data.wal.end : 0;
+  return (state.goal = { move, archivedLsn: inspection?.archive?.presentLsn ?? 0, sentLsn });
 }
 
 /** The shutdown would wait for the target, and the first commits there for any other site that lags. `replication.ts` marks those. */
-function lastStage(round: PrimaryRound, id: string): Progress {
+function lastStage(round: PrimaryRound, id: string, sentLsn: number): Progress {
   const { ring, data, memory, nowMs } = round;
   const purpose = `${id} again`;
   if (ring !== null && 'wal' in data && !memory.checkpoints.includes(purpose))
     for (const site of countedSites(round, ring)) {
       const [sender] = sendersOf(round, site, latestTimeline(data.wal).timeline);
-      if (sender === undefined || keepsUp(memory.history, sender.flushLsn, nowMs)) continue;
+      if (sender === undefined) continue;
+      if (sender.flushLsn >= sentLsn && keepsUp(memory.history, sender.flushLsn, nowMs)) continue;
       const bytes = data.wal.end - sender.flushLsn;
       const left = `${sizeText(bytes)}${timeLeftText(round, 'lagging', bytes)}`;
       return busy(`sends its WAL to ${site.address}, which lacks ${left}`);

@@ -95,7 +95,7 @@ export function watchStandbys(
   for (const site of ring.others) {
     const { timeline } = latestTimeline(data.wal);
     noteFollower(round, site, data, {
-      sender: sendersOf(round, site, timeline).find(({ isStreaming }) => isStreaming),
+      sender: sendersOf(round, site, timeline)[0],
       isAwaited:
         !isPassedOver(round, site, data) &&
         isAwaitedIn(data.written.names, standbyName(site, timeline)),
@@ -193,7 +193,7 @@ function reliableSender(round: PrimaryRound, site: Site, data: Data): WalSender 
       message: `two servers replicate under the name of ${site.address}; stop the copy of that standby, or change its primary_conninfo`,
     });
   if (
-    sender?.isStreaming !== true ||
+    sender === undefined ||
     second !== undefined ||
     site.isRemoved ||
     site.note?.isLeaving === true
@@ -201,7 +201,7 @@ function reliableSender(round: PrimaryRound, site: Site, data: Data): WalSender 
     return undefined;
   const isUsable =
     maxLagBytes === null
-      ? round.server?.session?.isCommitSafe === true
+      ? sender.isStreaming && round.server?.session?.isCommitSafe === true
       : wal.end - sender.flushLsn <= maxLagBytes;
   return !isTooSlow(round, site, sender) && isUsable ? sender : undefined;
 }

@@ -17,7 +17,7 @@ import type { Subject, Trial } from '../../../lab/ordeal.ts';
 import { PATIENCE } from '../../../lab/until.ts';
 import { commitsIn, watchStatus } from '../../../lab/writes.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { addresses, type Name } from '../database-hosts.ts';
+import { addresses, flushDisks, type Name } from '../database-hosts.ts';
 import { ticketAt, untilTicket } from '../reported-ticket.ts';
 import {
   databaseOn,
@@ -106,6 +106,7 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
     await lab.apply(exampleFile(replication).replace('postgres:', options));
     await lab.hosts.network.limitRate(paris, lyon, BITS_PER_SECOND);
     await startWalReceiver(lab.hosts, servers);
+    await flushDisks(lab.hosts, servers);
     await lab.hosts.startWriter(servers);
     await lab.hosts.ledger.nextCommit();
     watch = watchStatus(untrueCheckMs, 1000);

@@ -199,6 +199,19 @@ describe('a move', () => {
     });
   });
 
+  test('does not stop the clients before the standbys have the WAL of its checkpoint', () => {
+    const see = nearbyKeeper('primary', nearby);
+    see();
+    const note = { checkpointFor: 'm' };
+    const scene = { ring: to('B'), data: { wal: walUntil(END + 16 * MB) } };
+    const sites = { B: { ...at(END + 16 * MB), note }, D: at(END + 16 * MB) };
+    const steps = [1, 2].map((seconds) => see(sites, { ...scene, seconds }));
+    expect(steps.map(({ report, behind }) => [report.summary.preparation.state, behind])).toEqual([
+      ['busy', ''],
+      ['done', 'C'],
+    ]);
+  });
+
   test('that was not announced waits for the standbys that have every commit', () => {
     expect(nearbyKeeper('primary')({}).awaitedSenders).toEqual({ pids: [2], limitMs: 5000 });
   });

@@ -8,6 +8,7 @@ test.each([
   ['all follow', {}, 'B', ''],
   ['a distant site lags within the limit', { C: lagging(96) }, 'B', ''],
   ['a distant site lags by more', { C: lagging(104) }, 'B', 'C'],
+  ['a distant site is still catching up', { C: { sender: { isStreaming: false } } }, 'B', ''],
   ['a distant site is lost', { C: dead }, 'B', 'C'],
   ['a distant site has another setting', { C: { note: { isNearby: undefined } } }, 'BC', ''],
   ['the neighbour is lost', { B: dead }, 'CD', 'B'],
