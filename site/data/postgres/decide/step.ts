@@ -1,5 +1,5 @@
 /**
- * All decisions of a keeper: observations and the ring's record in, actions out. The keeper process and the simulator both run this
+ * All decisions of a keeper about its server: observations and the ring's record in, actions out. The keeper process and the simulator both run this
  * function. Start reading here.
  */
 import type { KeeperNote } from '../documents/notes.ts';
