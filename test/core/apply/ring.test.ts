@@ -170,6 +170,14 @@ describe('PostgreSQL', () => {
     );
   });
 
+  test('a site that is skipped counts for the minimum', () => {
+    const hosts = [having(2), { isSilent: true }];
+    const plan = ringPlan(web('postgres: { min-copies: 2, slots: [a] }'), hosts, {
+      holders: { web: PARIS },
+    });
+    expect(plan.codes).toEqual([]);
+  });
+
   test('a minimum above the current sites is an interruption', () => {
     const plan = ringPlan(web('postgres: { min-copies: 2 }'), [having(1), having(1)], {
       holders: { web: PARIS },

@@ -18,7 +18,7 @@ import type { Server } from './databases.ts';
 export function planOptions(
   servers: readonly Server[],
   { site, host, found, wanted: { ticket, line, options = {} } }: Server,
-  { behind }: PlanInput,
+  { behind, file }: PlanInput,
   plan: RingPlan,
 ): void {
   if (found === undefined) return;
@@ -33,7 +33,7 @@ export function planOptions(
     found.options === undefined && differences.length > 0
       ? `${site.label} needs geobooth 0.14.0 for the keys min-copies and slots`
       : refusalOfCopies(next.minCopies, {
-          sites: servers.length,
+          sites: file.members.filter(({ role }) => role === 'site').length,
           isAsynchronous: servers.some(({ wanted }) => wanted.parameters['max_lag']),
         });
   if (refusal !== null)
