@@ -48,15 +48,21 @@ async function showDifferences(
   { call, terminal, ticket }: PostgresCall,
   keepers: Keepers,
 ): Promise<void> {
+  // They come first, because the comparison fails while a site is down.
+  const { minCopies, slots } = optionsIn(
+    (await keepers.note(keepers.holder ?? keepers.self)).settings,
+  );
+  if (call.format !== 'json')
+    terminal.out(`min-copies: ${String(minCopies)}\nslots: ${slots.join(', ') || 'none'}\n\n`);
   const all = await Promise.all(
     keepers.sites.toReversed().map(async ({ site }) => {
-      const { configuration, settings } = await keepers.note(site);
+      const { configuration } = await keepers.note(site);
       if (configuration === undefined)
         throw new PostgresFailure(
           `the configuration at ${site} is unknown, because its keeper has no connection to the server; see "geo status ${ticket}"`,
           'keeper-silent',
         );
-      return { site, ...configuration, options: optionsIn(settings) };
+      return { site, ...configuration };
     }),
   );
   const sites = all.map(({ site }) => site);
@@ -67,7 +73,6 @@ async function showDifferences(
   const clientRules = haveSameRules(all)
     ? []
     : all.map((one) => ({ site: one.site, rules: one.clientRules }));
-  const { minCopies, slots } = all[0]?.options ?? optionsIn();
   if (call.format === 'json')
     return printJson(terminal, { ticket, sites, settings, clientRules, minCopies, slots });
   const rows = settings.map(({ name, values }) => [
@@ -88,9 +93,5 @@ async function showDifferences(
         ]),
   ];
   const differences = parts.join('\n') || 'All sites have the same settings and client rules.\n';
-  terminal.out(
-    printable(
-      `min-copies: ${String(minCopies)}\nslots: ${slots.join(', ') || 'none'}\n\n${differences}`,
-    ),
-  );
+  terminal.out(printable(differences));
 }

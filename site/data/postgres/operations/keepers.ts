@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { KeeperNote, KeeperOrder, KeeperTask } from '../documents/notes.ts';
 import { err, ok, problem, type Problem, type Result } from '../../../../core/base/problem.ts';
 import { askKeeperDesk, readCopies, type CopyAsker } from '../../../../core/client/ask-copies.ts';
+import { REQUEST_MS } from '../../../../core/client/dial.ts';
 import { secretWith, serialOfSealed, type Keyring } from '../documents/secrets.ts';
 import { keyringOf, readRecord } from '../server/record.ts';
 import { openNote, sealForKeepers } from '../server/sealed-notes.ts';
@@ -63,7 +64,7 @@ export interface Keepers {
   readonly holder: string | null;
   /** The standbys first. */
   readonly sites: readonly { readonly site: string; readonly isBehind: boolean }[];
-  readonly note: (site: string, mayBeStopped?: boolean) => Promise<KeeperNote>;
+  readonly note: (site: string, mayBeStopped?: boolean, timeoutMs?: number) => Promise<KeeperNote>;
   /** `signal` ends only the wait. The keeper finishes an order that it has taken. */
   readonly order: (site: string, task: KeeperTask, signal?: AbortSignal) => Promise<Reply>;
   /** The daemon of that site reports that the database is not set up there. */
@@ -105,7 +106,8 @@ export const keepersOf =
       sites: copies.sites
         .map(({ address, isBehind }) => ({ site: address, isBehind }))
         .toSorted((a, b) => Number(a.site === holder) - Number(b.site === holder)),
-      note: (site, mayBeStopped) => noteAt(keeper(site), mayBeStopped),
+      note: (site, mayBeStopped, timeoutMs = REQUEST_MS) =>
+        noteAt({ ...keeper(site), timeoutMs }, mayBeStopped),
       order: (site, task, signal) => orderTask(keeper(site), task, signal),
       hasNoServer: async (site) => {
         const view = must(await askKeeperDesk(database, {}));

@@ -3,13 +3,13 @@ import { problem, warning, type Problem } from '../../../../core/base/problem.ts
 import { refusedPlan } from '../../../../core/operations/plan.ts';
 import type { Operation } from '../../../../core/operations/runner.ts';
 import type { DatabasePlan } from '../../any-kind/outcome.ts';
-import { asSettings, readOptions, refusalOfCopies } from '../decide/options.ts';
+import { asSettings, optionsIn, readOptions, refusalOfCopies } from '../decide/options.ts';
 import type { DatabaseOptions, KeeperNote } from '../documents/notes.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { databaseOperation } from './database.ts';
 import type { Keepers, OpenKeepers } from './keepers.ts';
 import type { Order } from './plan-keeper-orders.ts';
-import { nextVersion, noteIfAny } from './settings.ts';
+import { nextVersion, noteIfAny, refusalOfSlots } from './settings.ts';
 
 export interface OptionsSurvey extends Omit<Keepers, 'sites'> {
   /** The standbys first. */
@@ -21,8 +21,8 @@ export interface OptionsSurvey extends Omit<Keepers, 'sites'> {
 export function optionsInWords(words: readonly string[]): DatabaseOptions | null {
   const given = new Map<string, string>();
   for (const word of words) {
-    const [, name, value = ''] = /^\s*(min-copies|slots)\s*=\s*(.*?)\s*$/s.exec(word) ?? [];
-    if (name !== undefined) given.set(name, value);
+    const [, name, value = ''] = /^\s*(min[-_]copies|slots)\s*=\s*(.*?)\s*$/is.exec(word) ?? [];
+    if (name !== undefined) given.set(name.toLowerCase().replace('_', '-'), value);
   }
   if (given.size === 0) return null;
   if (given.size < words.length)
@@ -36,28 +36,44 @@ export function optionsInWords(words: readonly string[]): DatabaseOptions | null
   return options.value;
 }
 
+/** For a standby that the change does not need. Commits may be waiting meanwhile. */
+const BRIEF_MS = 1000;
+
 export const changeOptions = (
   open: OpenKeepers,
   options: DatabaseOptions,
   isForced: boolean,
-): Operation<OptionsSurvey, Order<'set'>, DatabasePlan<Order<'set'>>> =>
-  databaseOperation({
+): Operation<OptionsSurvey, Order<'set'>, DatabasePlan<Order<'set'>>> => ({
+  // The command that holds the lock may wait for the same standby as the commits.
+  needsNoLock: options.minCopies === 1 && options.slots === undefined,
+  ...databaseOperation({
     name: 'config',
-    survey: async (): Promise<OptionsSurvey> => {
-      const keepers = await open();
-      const sites = await Promise.all(
-        keepers.sites.map(async (one) => ({ ...one, last: await noteIfAny(keepers, one.site) })),
-      );
-      const survey = { ...keepers, sites };
-      const check = { kind: 'check', changes: asSettings(options) } as const;
-      if (isRaise(survey, options))
-        for (const { site } of ableSites(survey).filter(({ isBehind }) => !isBehind))
-          await keepers.order(site, check);
-      return { ...survey, version: nextVersion(sites.map(({ last }) => last?.settings)) };
-    },
+    survey: () => open().then((keepers) => surveyOptions(keepers, options)),
     plan: (survey) => planOptions(survey, options, isForced),
     perform: ({ site, task }, { order }) => order(site, task).then(() => []),
-  });
+  }),
+});
+
+async function surveyOptions(keepers: Keepers, options: DatabaseOptions): Promise<OptionsSurvey> {
+  const { holder } = keepers;
+  const atHolder = holder === null ? null : await noteIfAny(keepers, holder);
+  const isEnough = (options.minCopies ?? 1) <= (atHolder?.minCopies ?? 0);
+  const sites = await Promise.all(
+    keepers.sites.map(async (one) => ({
+      ...one,
+      last:
+        one.site === holder
+          ? atHolder
+          : await noteIfAny(keepers, one.site, isEnough ? BRIEF_MS : undefined),
+    })),
+  );
+  const survey = { ...keepers, sites };
+  const check = { kind: 'check', changes: asSettings(options) } as const;
+  if (isRaise(survey, options))
+    for (const { site } of ableSites(survey).filter(({ isBehind }) => !isBehind))
+      await keepers.order(site, check);
+  return { ...survey, version: nextVersion(sites.map(({ last }) => last?.settings)) };
+}
 
 type Sites = Pick<OptionsSurvey, 'sites'>;
 
@@ -106,6 +122,21 @@ function planOptions(
   };
 }
 
+/** A list that does not grow is always accepted. */
+function refusalOfMoreSlots(
+  { ticket, sites }: OptionsSurvey,
+  { slots = [] }: DatabaseOptions,
+): string | null {
+  for (const { site, last } of sites) {
+    if (!last?.configuration || slots.length <= optionsIn(last.settings).slots.length) continue;
+    const maxSlots = last.configuration.settings['max_replication_slots'];
+    const refusal = refusalOfSlots(slots.length, sites.length, maxSlots);
+    if (refusal !== null)
+      return `${site}: ${refusal}; first raise it with "geo postgres config ${ticket}", and restart the servers`;
+  }
+  return null;
+}
+
 function refusalOfOptions(
   survey: OptionsSurvey,
   options: DatabaseOptions,
@@ -113,7 +144,8 @@ function refusalOfOptions(
 ): Problem | null {
   const [{ ticket, sites }, { minCopies = 1 }] = [survey, options];
   const [able, current] = [ableSites(survey), sites.filter(({ isBehind }) => !isBehind)];
-  const refusal = refusalOfCopies(minCopies, { sites: sites.length });
+  const refusal =
+    refusalOfCopies(minCopies, { sites: sites.length }) ?? refusalOfMoreSlots(survey, options);
   if (refusal !== null) return problem('postgres-settings', refusal);
   const isHigher = isRaise(survey, options);
   const needed = able.length === 0 ? sites : isHigher ? current : [];

@@ -3,6 +3,7 @@ import type { ActionResult } from '../decide/actions.ts';
 import type { KeeperNote, SharedSettings } from '../documents/notes.ts';
 import type { SettingsTask } from '../server/change-settings.ts';
 import { sendersNeeded } from '../decide/host-needs.ts';
+import { optionsIn } from '../decide/options.ts';
 import { hostSettings, isManagedSetting } from '../server/configuration.ts';
 import { limitNames } from '../server/control-file.ts';
 import type { SettingChanges } from '../server/replication-settings.ts';
@@ -26,7 +27,11 @@ type WithKeepers<Survey> = Survey & Omit<Keepers, 'sites'>;
 export const noteIfAny = (
   { note }: Pick<Keepers, 'note'>,
   site: string,
-): Promise<KeeperNote | null> => note(site).catch(() => null);
+  timeoutMs?: number,
+): Promise<KeeperNote | null> => note(site, false, timeoutMs).catch(() => null);
+
+/** PostgreSQL's `max_replication_slots`. */
+const DEFAULT_SLOTS = 10;
 
 interface Reached {
   readonly site: string;
@@ -70,6 +75,18 @@ export const nextVersion = (all: readonly (SharedSettings | undefined)[]): numbe
     ...all.flatMap((one) => Object.values(one ?? {}).map(({ version }) => version + 1)),
   );
 
+/** Why that many declared slots do not fit; null: they do. Each standby needs a further slot for a new copy. */
+export function refusalOfSlots(
+  declared: number,
+  sites: number,
+  maxSlots: string | null = null,
+): string | null {
+  const [needed, limit] = [declared + sites - 1, Number(maxSlots ?? DEFAULT_SLOTS)];
+  return declared > 0 && needed > limit
+    ? `the declared slots and the standbys need max_replication_slots=${String(needed)} or more, and not ${String(limit)}`
+    : null;
+}
+
 export function changeSettings(
   open: OpenKeepers,
   changes: SettingChanges,
@@ -90,6 +107,12 @@ export function changeSettings(
       reached = (await Promise.all(all.map((site) => checkAt(keepers, site, changes)))).filter(
         (one) => one !== null,
       );
+      const maxSlots = changes['max_replication_slots'];
+      const { slots } = optionsIn(reached.at(-1)?.settings);
+      const refusal =
+        maxSlots === undefined ? null : refusalOfSlots(slots.length, all.length, maxSlots);
+      if (refusal !== null)
+        throw new PostgresFailure(`${refusal}; remove slots first`, 'postgres-settings');
       return {
         ticket: keepers.ticket,
         sites: reached,

@@ -13,6 +13,7 @@ import {
   changeOptions,
   optionsInWords,
 } from '../../../../site/data/postgres/operations/options.ts';
+import { changeSettings } from '../../../../site/data/postgres/operations/settings.ts';
 import {
   obeyOptionsTask,
   takeSettings,
@@ -28,6 +29,7 @@ test.each([
   [['min-copies=2', 'slots=b,a,b'], { minCopies: 2, slots: ['a', 'b'] }],
   [['min-copies=DEFAULT', 'slots=DEFAULT'], { minCopies: 1, slots: [] }],
   [['slots='], { slots: [] }],
+  [['MIN_COPIES=1'], { minCopies: 1 }],
   [['work_mem=1MB'], null],
 ])('the words %j', (words, options) => expect(optionsInWords(words)).toEqual(options));
 
@@ -81,6 +83,56 @@ test.each([
 ])('min-copies=%i with %j: %s', async (minCopies, scene, outcome) =>
   expect(await change(minCopies, scene)).toBe(outcome),
 );
+
+test('lifting the rule waits neither for the lock nor for a silent standby', async () => {
+  const waits: Record<string, number | undefined> = {};
+  const keepers = {
+    holder: 'A',
+    sites: [{ site: 'B' }, { site: 'A' }],
+    note: async (site, _, timeoutMs) => ((waits[site] = timeoutMs), { minCopies: 2 }),
+    order: async () => undefined,
+  };
+  const outcomes = [];
+  for (const minCopies of [1, 3]) {
+    const operation = changeOptions(async () => keepers, { minCopies }, false);
+    await operation.survey();
+    outcomes.push([operation.needsNoLock, { ...waits }]);
+  }
+  expect(outcomes).toEqual([
+    [true, { B: 1000 }],
+    [false, {}],
+  ]);
+});
+
+const namesOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `s${at}`);
+
+test.each([
+  [0, 9, {}, 'done'],
+  [0, 10, {}, 'refused'],
+  [0, 10, { max_replication_slots: '11' }, 'done'],
+  [12, 11, {}, 'done'],
+  [2, { max_replication_slots: '3' }, {}, 'done'],
+  [2, { max_replication_slots: '2' }, {}, 'refused'],
+  [10, { max_replication_slots: null }, {}, 'refused'],
+])('with %i slots, a change to %j at %j is %s', async (present, wanted, settings, outcome) => {
+  const open = async () => ({
+    holder: 'A',
+    sites: [{ site: 'B' }, { site: 'A' }],
+    note: async () => ({
+      minCopies: 1,
+      configuration: { settings },
+      settings: { [SLOTS]: { value: namesOf(present).join(), version: 1 } },
+    }),
+    order: async () => ({}),
+  });
+  const { state } = await runOperation(
+    typeof wanted === 'number'
+      ? changeOptions(open, { slots: namesOf(wanted) }, false)
+      : changeSettings(open, wanted),
+    nestedPorts(new AbortController().signal),
+  );
+  expect(state).toBe(outcome);
+});
 
 const use = { isSynchronous: true, hasLogicalSlots: false };
 const task = { kind: 'set', changes: { [MIN_COPIES]: '3', [SLOTS]: 'a' }, version: 5 } as const;
