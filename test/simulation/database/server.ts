@@ -5,6 +5,7 @@ import type { ActionResult, KeeperAction } from '../../../site/data/postgres/dec
 import type {
   Inspection,
   KeeperFacts,
+  RunningServer,
   SessionFacts,
 } from '../../../site/data/postgres/decide/facts.ts';
 import { type Following } from '../../../site/data/postgres/decide/actions.ts';
@@ -41,6 +42,7 @@ export interface ServerProcess {
   /** The setting in force, and whether the checkpointer has told the backends that it is not empty. */
   names: string;
   isWaiting: boolean;
+  readonly startedMs: number;
   following: Following | null;
   streamedMs: number;
   readonly senders: Map<Following, ModelSender>;
@@ -123,8 +125,10 @@ export const suffers = ({ ring }: DatabaseWorld, site: DatabaseSite, fault: Cond
 export const startedProcess = (
   role: ServerProcess['role'],
   { names, last }: DataDisk,
+  startedMs: number,
 ): ServerProcess => ({
   role,
+  startedMs,
   names,
   isWaiting: names !== '',
   following: null,
@@ -164,6 +168,16 @@ const dataOf = (disk: DataDisk, minCopies: number): KeeperFacts['data'] =>
         minCopies,
         written: { names: disk.names, slots: '' },
       };
+
+/** A keeper counts only the refusals of the server that runs now. */
+const refusalOf = (
+  { ring }: DatabaseWorld,
+  { startedMs }: ServerProcess,
+): RunningServer['login'] => ({
+  kind: 'refused',
+  forMs: Math.min(5000, ring.time.nowMs() - startedMs),
+  why: 'a password',
+});
 
 const sessionOf = (process: ServerProcess, disk: DataDisk): SessionFacts => ({
   names: process.names,
@@ -208,7 +222,7 @@ export function observeModel(
       usesSlot: false,
       following: process.following,
       isStreaming: world.ring.time.nowMs() - process.streamedMs < SENDER_TIMEOUT_MS,
-      login: isLockedOut ? { kind: 'refused', forMs: 5000, why: 'a password' } : null,
+      login: isLockedOut ? refusalOf(world, process) : null,
       session:
         isLockedOut || process.isRecovering || process.shutdown !== null
           ? null
@@ -244,7 +258,11 @@ export function applyToModel(world: DatabaseWorld, site: DatabaseSite, action: K
       names: waiting?.names ?? NO_STANDBY,
       ownTimeline: waiting === null ? disk.ownTimeline : timelineAt(disk.last),
     };
-    site.process = startedProcess(waiting === null ? 'standby' : 'primary', site.disk);
+    site.process = startedProcess(
+      waiting === null ? 'standby' : 'primary',
+      site.disk,
+      world.ring.time.nowMs(),
+    );
     // Only a standby has WAL to replay.
     site.process.isRecovering =
       waiting === null &&
