@@ -125,19 +125,34 @@ export function slotsIn(round: KeeperRound): Pick<KeeperNote, 'slotLsns' | 'othe
 
 const versionIn = ({ settings }: Data): number => settings?.known[SLOTS]?.version ?? 0;
 
-function lostSlots({ inspection }: KeeperRound, data: Data): string[] {
+/** The keeper creates a declared slot again, but the gap remains, so that slot counts as lost until it has a client. */
+function lostSlots(round: KeeperRound, data: Data): string[] {
   const { expected, version } = data.slotRecord ?? NO_RECORD;
+  const isBack = (one: Slot): boolean => one.isUsable && (one.isActive || !isDeclared(round, one));
   const isPresent = (name: string): boolean =>
-    inspection?.slots.some((one) => one.name === name && one.isUsable) === true;
+    round.inspection?.slots.some((one) => one.name === name && isBack(one)) === true;
   return version === versionIn(data) ? expected.filter((name) => !isPresent(name)) : [];
 }
+
+const limitOf = ({ setup }: KeeperFacts, { bytes }: Segments): number =>
+  Math.max(setup.keepWalBytes, 2 * bytes);
+
+/** The server has invalidated it, or it would keep dead rows forever for a replica that is gone, because no advance releases those. */
+const isGivenUp = (
+  { isActive, isUsable, holdsRows, keptBytes }: Slot,
+  limitBytes: number,
+): boolean => !isActive && (!isUsable || (holdsRows && keptBytes >= limitBytes));
 
 /** It runs in every role, and also while a standby replays from the archive, where a slot would otherwise keep all that WAL. */
 export function keepDeclaredSlots(round: KeeperRound): void {
   const { inspection, server, data, warnings } = round;
   if (inspection?.segments === undefined || !server?.session || 'fault' in data) return;
   const isPrimary = server.role === 'primary';
-  keepRecord(round, data, isPrimary);
+  const limitBytes = limitOf(round, inspection.segments);
+  const givenUp = inspection.slots
+    .filter((one) => isPrimary && isDeclared(round, one) && isGivenUp(one, limitBytes))
+    .map(({ name }) => name);
+  keepRecord(round, data, givenUp);
   for (const name of declaredIn(round)) {
     const slot = inspection.slots.find((one) => one.name === name);
     if (slot === undefined) begin(round, { kind: 'create-slot', name }, AGAIN_MS);
@@ -146,8 +161,12 @@ export function keepDeclaredSlots(round: KeeperRound): void {
         code: 'slot-not-synced',
         message: `the declared slot ${name} is a logical one here, and only physical slots can be declared; remove it from slots`,
       });
+    // The drop removes the only sign of the gap, so the record must have it first.
+    else if (givenUp.includes(name) && lostSlots(round, data).includes(name))
+      begin(round, { kind: 'drop-slot', name }, AGAIN_MS);
     else if (canAdvance(slot, isPrimary)) advanceSlot(round, slot, data, inspection.segments);
-    else if (!slot.isActive) begin(round, { kind: 'drop-slot', name }, AGAIN_MS);
+    else if (!slot.isActive && !givenUp.includes(name))
+      begin(round, { kind: 'drop-slot', name }, AGAIN_MS);
   }
 }
 
@@ -155,15 +174,19 @@ export function keepDeclaredSlots(round: KeeperRound): void {
 const canAdvance = ({ isUsable, lsn, holdsRows }: Slot, isPrimary: boolean): boolean =>
   isUsable && lsn > 0 && (isPrimary || !holdsRows);
 
-function keepRecord(round: KeeperRound, data: Data, isPrimary: boolean): void {
-  const { ring, setup, warnings } = round;
+function keepRecord(round: KeeperRound, data: Data, givenUp: readonly string[]): void {
+  const { inspection, ring, server } = round;
+  const isPrimary = server?.role === 'primary';
   const [declared, record] = [declaredIn(round), data.slotRecord ?? NO_RECORD];
-  const retired = otherSlotsOf(round).filter(
-    ({ name, kind }) => record.declared.includes(name) && kind === 'physical',
+  const retired = (inspection?.slots ?? []).filter(
+    ({ name, kind }) =>
+      record.declared.includes(name) && !declared.includes(name) && kind === 'physical',
   );
   for (const { name, isActive } of retired)
     if (!isActive) begin(round, { kind: 'drop-slot', name }, AGAIN_MS);
-  const expected = isPrimary ? lostSlots(round, data) : ring?.holder?.note?.otherSlots;
+  const expected = isPrimary
+    ? [...new Set([...lostSlots(round, data), ...givenUp])]
+    : ring?.holder?.note?.otherSlots;
   const next = {
     ...record,
     declared: [...declared, ...retired.map(({ name }) => name)],
@@ -171,10 +194,24 @@ function keepRecord(round: KeeperRound, data: Data, isPrimary: boolean): void {
   };
   if (JSON.stringify(next) !== JSON.stringify(record))
     begin(round, { kind: 'note-slots', record: next });
-  if (isPrimary && next.expected.length > 0)
+  if (isPrimary) warnOfLost(round, next.expected);
+}
+
+function warnOfLost(round: KeeperRound, names: readonly string[]): void {
+  const { setup, warnings } = round;
+  const declared = declaredIn(round);
+  const dismiss = `to dismiss this, run there: geo postgres config ${setup.ticket} slots=${declared.join()}`;
+  const replaced = names.filter((name) => declared.includes(name)).join(', ');
+  const missing = names.filter((name) => !declared.includes(name)).join(', ');
+  if (missing !== '')
     warnings.push({
       code: 'slot-not-synced',
-      message: `a promotion has lost these replication slots, so their clients have stopped: ${next.expected.join(', ')}; create them again, or to dismiss this, run there: geo postgres config ${setup.ticket} slots=${declared.join()}`,
+      message: `a promotion has lost these replication slots, so their clients have stopped: ${missing}; create them again, or ${dismiss}`,
+    });
+  if (replaced !== '')
+    warnings.push({
+      code: 'slot-keeps-wal',
+      message: `the clients of these slots were too far behind, so the WAL that they had not read is given up: ${replaced}; if one cannot continue, start it with an empty folder, and take a new base backup, or ${dismiss}`,
     });
 }
 
@@ -183,9 +220,9 @@ function keepRecord(round: KeeperRound, data: Data, isPrimary: boolean): void {
  * position of its client still serves it. A client that is connected gets twice as much.
  */
 function advanceSlot(round: KeeperRound, slot: Slot, data: Data, segments: Segments): void {
-  const { server, ring, setup, warnings } = round;
+  const { server, ring, warnings } = round;
   const { name, lsn, keptBytes, isActive } = slot;
-  const [endLsn, limitBytes] = [lsn + keptBytes, Math.max(setup.keepWalBytes, 2 * segments.bytes)];
+  const [endLsn, limitBytes] = [lsn + keptBytes, limitOf(round, segments)];
   // A site sees no note of its own, so the primary finds none.
   const clientLsn = new Map(Object.entries(ring?.holder?.note?.slotLsns ?? {})).get(name);
   const wanted = segmentOf(

@@ -57,7 +57,6 @@ test.each<[string, Slot[], unknown[], RegExp]>([
   ['was advanced for a dead client', [slotAt(90)], [], /before 0\/5A000000 is given up/],
   ['has a slow client', [slotAt(85, { isActive: true })], [], /lags/],
   ['has a stuck client', [slotAt(79, { isActive: true })], [90], /lags/],
-  ['was invalidated', [slotAt(95, { isUsable: false })], ['drop-slot'], /^$/],
   ['keeps no WAL yet', [slotAt(0, { keptBytes: 0 })], ['drop-slot'], /^$/],
   ['has just got its first client', [slotAt(0, { keptBytes: 0, isActive: true })], [], /^$/],
   ['holds rows for a replica', [slotAt(99, { holdsRows: true })], [], /^$/],
@@ -84,6 +83,48 @@ test.each<[string, Slot[], SlotScene, unknown[], string[]]>([
   ],
 ])('at a standby, a declared slot that %s', (...[, slots, scene, changes, warnings]) => {
   expect(stepWith('standby', slots, scene)).toMatchObject({ changes, warnings });
+});
+
+const invalidated = slotAt(0, { keptBytes: 0, isUsable: false });
+const givenUp = { expected: ['backups'], version: 7 };
+
+test.each([
+  ['the server has invalidated', invalidated],
+  ['holds rows for a replica that is given up', slotAt(90, { holdsRows: true })],
+])('the primary records the gap, and only then replaces a slot that %s', (_, slot) => {
+  const text = expect.stringMatching(/is given up: backups;/);
+  expect(stepWith('primary', [slot])).toMatchObject({ changes: [], stored: givenUp, text });
+  expect(stepWith('primary', [slot], { record: givenUp }).changes).toEqual(['drop-slot']);
+});
+
+test('the gap of a replaced slot is reported until the slot has a client', () => {
+  const scene = { record: givenUp };
+  expect(stepWith('primary', [slotAt(100)], scene)).toMatchObject({
+    text: expect.stringMatching(/^the clients .* is given up: backups;.* slots=backups$/),
+    stored: undefined,
+    note: { otherSlots: ['backups'] },
+  });
+  expect(stepWith('primary', [slotAt(100, { isActive: true })], scene)).toMatchObject({
+    warnings: [],
+    stored: { expected: [] },
+  });
+});
+
+test('a connected replica that lags keeps its slot and its rows', () => {
+  const slot = slotAt(85, { holdsRows: true, isActive: true });
+  expect(stepWith('primary', [slot])).toMatchObject({ changes: [], stored: undefined });
+});
+
+test('a standby replaces an invalidated slot at once', () => {
+  expect(stepWith('standby', [invalidated]).changes).toEqual(['drop-slot']);
+});
+
+test('an invalidated slot that is no longer declared is dropped too', () => {
+  const scene = { declared: '', record: { declared: ['backups'] } };
+  expect(stepWith('primary', [invalidated], scene)).toMatchObject({
+    changes: ['drop-slot'],
+    stored: undefined,
+  });
 });
 
 test('the note has the segment of each declared slot, and the names of the others', () => {
