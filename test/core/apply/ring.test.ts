@@ -170,6 +170,16 @@ describe('PostgreSQL', () => {
     );
   });
 
+  test('a minimum waits for the round after the end of asynchronous replication', () => {
+    const { next: root } = planned(cibWith(), wanted(web('postgres: { max-lag: 1MB }')));
+    const host = having(1, [], { ...setUp, root });
+    const plan = ringPlan(web('postgres: { min-copies: 2 }'), [host, host], {
+      holders: { web: PARIS },
+    });
+    expect(plan.steps.length).toBeGreaterThan(0);
+    expect(plan.steps.filter(({ action }) => action.task?.job === 'options')).toEqual([]);
+  });
+
   test('a site that is skipped counts for the minimum', () => {
     const hosts = [having(2), { isSilent: true }];
     const plan = ringPlan(web('postgres: { min-copies: 2, slots: [a] }'), hosts, {

@@ -12,7 +12,7 @@ import {
 import { refusalOfCopies } from '../decide/options.ts';
 import type { DatabaseTask } from '../documents/apply.ts';
 import type { DatabaseOptions } from '../documents/notes.ts';
-import type { Server } from './databases.ts';
+import { databaseAt, type Server } from './databases.ts';
 
 /** It comes after the new standbys, without which a higher minimum would stop all commits. `main` has the primary, or gets it. */
 export function planOptions(
@@ -49,6 +49,9 @@ export function planOptions(
       ...located(site, host),
       what: `stop the commits of ${ticket} until ${String(next.minCopies)} sites are current`,
     });
+  // A keeper refuses the minimum until its replication has changed, so the next round sets it.
+  const isEarly = servers.some((one) => databaseAt(one.site, ticket)?.parameters['max_lag']);
+  if (isEarly && next.minCopies > 1) return;
   const task: DatabaseTask = { kind: 'database', job: 'options', ticket, options, isForced };
   plan.steps.push({
     ...taskStep(`set min-copies and slots of ${ticket}`, site, task, host),
