@@ -44,8 +44,13 @@ export function watchCommits({ state, server, memory, nowMs }: PrimaryRound, { w
   const { waitingTransaction: transaction, waitsForDisk } = session;
   if (transaction === null && !waitsForDisk) return void (state.oldestCommit = null);
   const present = { lsn: wal.end, insertedLsn: session.recordLsn, atMs: nowMs };
-  const before = state.oldestCommit ?? { ...present, transaction: null };
-  if (transaction !== null && transaction === before.transaction) return;
+  const before = state.oldestCommit ?? { ...present, waiter: null };
+  const waiter =
+    transaction === null
+      ? null
+      : before.waiter?.transaction === transaction
+        ? before.waiter
+        : { ...present, transaction };
   const confirmed =
     transaction !== null && isStandbyMissing(session)
       ? 0
@@ -53,8 +58,10 @@ export function watchCommits({ state, server, memory, nowMs }: PrimaryRound, { w
   const lacking = memory.history.find(
     ({ lsn, insertedLsn }) => lsn > confirmed || insertedLsn > wal.end,
   );
-  const oldest = lacking !== undefined && lacking.atMs <= before.atMs ? before : lacking;
-  state.oldestCommit = { ...(oldest ?? present), transaction };
+  const bound =
+    (lacking !== undefined && lacking.atMs <= before.atMs ? before : lacking) ?? present;
+  const { atMs, lsn, insertedLsn } = waiter !== null && waiter.atMs < bound.atMs ? waiter : bound;
+  state.oldestCommit = { atMs, lsn, insertedLsn, waiter };
 }
 
 /** A standby is blamed only for WAL that the primary had on its disk when that commit began to wait. */

@@ -119,8 +119,9 @@ export interface PrimaryState extends Holder {
   openedMs: number | null;
   /** What the primary has last decided to wait for. */
   waiting: Waiting | null;
-  /** The oldest commit that waits: the WAL when it began to, and its transaction if it waits for a standby. */
-  oldestCommit: (WalSample & { readonly transaction: number | null }) | null;
+  /** The oldest commit that waits: the WAL when it began to. `waiter`: the same for a transaction that was seen waiting for a standby. */
+  oldestCommit:
+    (WalSample & { readonly waiter: (WalSample & { readonly transaction: number }) | null }) | null;
   /** The end of a record, for a floor when the standbys are in the middle of one. */
   recordLsn: number;
   raiseAtMs: number;

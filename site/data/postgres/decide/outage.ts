@@ -107,8 +107,14 @@ function figuresOf(round: PrimaryRound, { wal }: Data): string {
   const { ageMs, senders, isReplay } = commitWaitOf(round);
   if (ageMs === 0) return '';
   const age = ` (the oldest for ${spanText(ageMs)}`;
-  if (senders.length === 0) return `${age})`;
+  // A standby that has just connected has not said what it has.
+  if (senders.every(({ flushLsn }) => flushLsn === 0)) return `${age})`;
   const bytes =
-    wal.end - Math.min(...senders.map((one) => (isReplay ? one.replayLsn : one.flushLsn)));
+    wal.end -
+    Math.min(
+      ...senders
+        .filter(({ flushLsn }) => flushLsn > 0)
+        .map((one) => (isReplay ? one.replayLsn : one.flushLsn)),
+    );
   return `${age}; it lacks ${sizeText(bytes)} of WAL${timeLeftText(round, 'holding', bytes)})`;
 }

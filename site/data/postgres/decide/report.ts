@@ -27,7 +27,9 @@ export function reportOf(
   const { setup, obstacles, warnings, intent } = round;
   const refusal = verdict.isFinal ? verdict.refusal : null;
   const preparation = prepareMove(round);
-  const stall = intent === 'primary' ? found : null;
+  // The cluster calls the server promoted before the next step, and it must not count as up meanwhile.
+  const isPromoted = intent === 'primary' || (!isFollower(round) && round.server?.isOpen === true);
+  const stall = isPromoted ? found : null;
   if (stall !== null)
     obstacles.push({
       code: 'database-stalled',

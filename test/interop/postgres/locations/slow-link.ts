@@ -102,8 +102,10 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
 
   beforeAll(async () => {
     lab = await makeFourHosts();
-    const options = `postgres:\n      min-copies: ${String(minCopies)}`;
+    const options = `postgres:\n      min-copies: ${String(minCopies)}\n      keep-wal: 96MB`;
     await lab.apply(exampleFile(replication).replace('postgres:', options));
+    // A rewind copies all WAL of the primary over the slow link.
+    await lab.hosts.say(paris[0], 'geo postgres config db max_wal_size=48MB min_wal_size=32MB');
     await lab.hosts.network.limitRate(paris, lyon, BITS_PER_SECOND);
     await startWalReceiver(lab.hosts, servers);
     await flushDisks(lab.hosts, servers);

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { NO_STANDBY } from '../../../../site/data/postgres/decide/names.ts';
 import { delayMs, nextHistory } from '../../../../site/data/postgres/decide/wal-history.ts';
 import { dead, lagging, nearbyKeeper } from './four-sites-bench.ts';
-import { END, walUntil } from './keeper-bench.ts';
+import { END, keeperWith, walUntil } from './keeper-bench.ts';
 
 const everywhere = { maxLagBytes: null, isNearby: false };
 const MB = 1 << 20;
@@ -69,6 +69,23 @@ test('a standby whose replay holds a commit up is marked, and returns only when 
   expect(see({}, { seconds: 12 }).behind).toBe('');
 });
 
+test('the age is that of a later commit once the standby has the earlier WAL', () => {
+  const see = nearbyKeeper('primary', everywhere);
+  const scene = (end, waitingTransaction, seconds) => ({
+    seconds,
+    hasQuorum: false,
+    data: { wal: walUntil(end) },
+    session: { waitingTransaction },
+  });
+  const sites = (lsn) => ({ B: at(END + 16), C: at(lsn), D: at(END + 16) });
+  see({ C: lagging(8) }, scene(END, 1, 6));
+  see(sites(END - 8), scene(END + 16, 2, 1));
+  expect(waitOf(see(sites(END), scene(END + 16, 2, 1)))).toEqual({
+    ageMs: 1900,
+    cause: 'the standby at C',
+  });
+});
+
 test('a slow disk is no reason to mark a standby, and lets the ticket move', () => {
   const step = nearbyKeeper('primary', everywhere)(
     {},
@@ -132,6 +149,11 @@ describe('with `min-copies: 2`', () => {
       see({ B: absent, C: absent, D: absent }, { seconds: 0.1, data }).report.outage,
     ).toBeDefined();
     expect(see({ B: absent, C: absent }, { seconds: 0.1, data }).report.outage).toBeUndefined();
+  });
+
+  test('a primary is down already while the agent still promotes it', () => {
+    const scene = { data, session: { senders: [] }, facts: { intent: 'promote' } };
+    expect(keeperWith('primary')(scene, 0).report.outage).toMatch(/min-copies/);
   });
 
   test('the last slow standby is not given up, and status says when it will have caught up', () => {
