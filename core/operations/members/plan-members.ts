@@ -10,7 +10,7 @@ import type { RingConfig, RingMember } from '../../ring/config/model.ts';
 import { hostsAmong, isWitness, isWitnessAddress } from '../../ring/config/witness-address.ts';
 import { heldIn } from '../../ring/readiness/held-tickets.ts';
 import type { RingKnowledge } from '../../ring/readiness/reachability.ts';
-import { ticketsAfter, type TicketAfter } from '../../ring/readiness/votes-after.ts';
+import { lackOfCopies, ticketsAfter, type TicketAfter } from '../../ring/readiness/votes-after.ts';
 import {
   hasAlready,
   lostChanges,
@@ -80,9 +80,10 @@ export function planMembers(survey: MemberSurvey, choices: MemberChoices): Membe
   const stopped = silent.filter((one) => before.includes(one));
   const predictions = ticketsAfter(knowledge, { stopped, members: addresses });
   const hasBegun = kept.some((one) => hasAlready(one, next));
-  const risks = predictions.flatMap(({ outcome, message }) =>
-    outcome === 'no-quorum' ? problem('stops-other-service', message) : [],
-  );
+  const risks = [
+    ...predictions.flatMap(({ outcome, message }) => (outcome === 'no-quorum' ? message : [])),
+    ...lackOfCopies(knowledge, removed),
+  ].map((message) => problem('stops-other-service', message));
   const failures = kept.flatMap(({ host, state, trial }) => {
     if (state.ok) return [];
     const found = problemsAt(host, { ...state.error, kind: 'refused' }, false);

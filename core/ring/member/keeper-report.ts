@@ -76,6 +76,9 @@ export const KeeperSummary = Type.Object({
       description: 'how far a copy that writes do not wait for may lag, and still take over',
     }),
   ),
+  minCopies: Type.Optional(
+    Type.Number({ description: 'writes wait while fewer sites have them; absent: 1' }),
+  ),
   lossEpochMs: Type.Optional(
     Type.Number({ description: 'the time of the warning `commits-lost`' }),
   ),

@@ -1,4 +1,5 @@
 /** Predicts for every ticket whether enough votes remain after a change of the members, or after one of them stops. */
+import { ticketIn } from '../report/member-report.ts';
 import { linkState } from './links.ts';
 import { udpWorks } from './paths.ts';
 import { onlyVotes, type RingKnowledge, type SeenMember } from './reachability.ts';
@@ -68,6 +69,23 @@ export function ticketsAfter(
       ];
     },
   );
+}
+
+/** Says for each ticket whose writes would stop without these members why they would. */
+export function lackOfCopies(
+  knowledge: RingKnowledge,
+  removed: readonly string[],
+): readonly string[] {
+  const sites = ringVotes(knowledge).seen.filter(({ member }) => member.role === 'site');
+  const left = sites.filter(({ address }) => !removed.includes(address)).length;
+  return knowledge.ring.tickets.flatMap(({ ticket }) => {
+    const needed = Math.max(
+      ...sites.map(({ report }) => ticketIn(report, ticket)?.keeper?.minCopies ?? 1),
+    );
+    return left < sites.length && left < needed && needed > 1
+      ? `all writes of ticket ${ticket} would wait, because its min-copies of ${String(needed)} is more than the sites that remain; lower it first`
+      : [];
+  });
 }
 
 const isMajorityWithout = (all: readonly string[], lost: readonly string[]): boolean =>

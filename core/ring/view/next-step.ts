@@ -113,7 +113,7 @@ function moveAway(facts: StepFacts): Step {
   const held = ticketIn(seen.find(({ address }) => address === leader)?.report, ticket);
   // The move would be refused, because it stops another service.
   if (held?.alsoStops !== undefined) return null;
-  if (isStoppedOnPurpose(held)) return null;
+  if (isStoppedOnPurpose(held) || held?.keeper?.awaitsCatchUp === true) return null;
   const target = moveTarget(facts);
   const isDown =
     about.verdict?.state === 'down' ||

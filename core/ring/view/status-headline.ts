@@ -391,4 +391,5 @@ function moveOf({ ticket, ring, holder }: VerdictFacts): MoveUnderWay | null {
 }
 
 const isStuckAt = (found: SiteTicketReport | undefined): boolean =>
+  found?.keeper?.awaitsCatchUp === true ||
   [...(found?.obstacles ?? []), ...(found?.warnings ?? [])].some((one) => ruleOf(one).pinsService);

@@ -22,6 +22,7 @@ import {
   type KeeperRound,
 } from './round.ts';
 import { failoverSlotsOf, slotsIn } from './slots.ts';
+import { minCopiesOf } from './slow-standbys.ts';
 import { transferIn } from './wal-transfer.ts';
 import { hasFullVolume } from './volumes.ts';
 import { latestTimeline } from './wal.ts';
@@ -189,10 +190,11 @@ export function knownReplicas(round: KeeperRound): KeeperReport['replicas'] {
 
 export function lagAndLossOf(
   round: KeeperRound,
-): Pick<KeeperSummary, 'maxLagBytes' | 'lossEpochMs'> {
+): Pick<KeeperSummary, 'maxLagBytes' | 'minCopies' | 'lossEpochMs'> {
   const { setup, data } = round;
   return {
     ...(setup.maxLagBytes === null ? {} : { maxLagBytes: setup.maxLagBytes }),
+    ...(minCopiesOf(round) > 1 && { minCopies: minCopiesOf(round) }),
     ...('wal' in data && data.loss && { lossEpochMs: data.loss.epochMs }),
   };
 }

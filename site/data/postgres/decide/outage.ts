@@ -2,7 +2,7 @@
 import { sizeText } from '../../../../core/base/byte-size.ts';
 import { spanText } from '../../../../core/base/span.ts';
 import { commitWaitOf, isReleasePending, isStandbyMissing } from './commit-wait.ts';
-import type { Data, RunningServer, SessionFacts } from './facts.ts';
+import type { Data, RunningServer, SessionFacts, WalSender } from './facts.ts';
 import { canReleaseCommits, sendersOf } from './replication.ts';
 import type { Site } from './ring-record.ts';
 import { lastedMs, timeLeftText, type PrimaryRound } from './round.ts';
@@ -42,7 +42,7 @@ export function outageOfPrimary(
   // An idle database has no commit that could wait.
   const isMissing = isStandbyMissing(session) && lastedMs(round, 'blocked') >= STALLED_MS;
   const lacksCopies = minCopiesOf(round) > 1 && (sites.length > 0 || isStandbyMissing(session));
-  const isHopeless = lacksCopies && lacksStandbys(round, session);
+  const isHopeless = lacksCopies && streamingSenders(session).length + 1 < minCopiesOf(round);
   const figures = figuresOf(round, data);
   if (wait.ageMs < STALLED_MS && !isMissing && !isHopeless) return null;
   const cause = `commits wait for ${waitsFor(round)}`;
@@ -50,19 +50,19 @@ export function outageOfPrimary(
     const staysHere = mayDecide && sites.length > 0 && canReleaseCommits(round);
     return { why: cause, figures, forMs: wait.ageMs, staysHere };
   }
+  const possible =
+    1 + streamingSenders(session).filter((one) => !wait.senders.includes(one)).length;
   return {
     why: `${cause}, because of min-copies ${String(minCopiesOf(round))}`,
     figures,
     forMs: wait.ageMs,
-    next: `geo postgres config ${round.setup.ticket} min-copies=1`,
+    next: `geo postgres config ${round.setup.ticket} min-copies=${String(Math.min(possible, minCopiesOf(round) - 1))}`,
     staysHere: mayDecide,
   };
 }
 
-/** No commit can succeed, whatever the keeper does. */
-const lacksStandbys = (round: PrimaryRound, { senders, names }: SessionFacts): boolean =>
-  senders.filter(({ name, isStreaming }) => isStreaming && names.includes(name)).length + 1 <
-  minCopiesOf(round);
+const streamingSenders = ({ senders, names }: SessionFacts): readonly WalSender[] =>
+  senders.filter(({ name, isStreaming }) => isStreaming && names.includes(name));
 
 function outageOfServer(round: PrimaryRound, { session, login }: RunningServer): string | null {
   const { memory, nowMs, diskSilentMs } = round;

@@ -111,6 +111,12 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   };
 }
 
+const OVERRULED: KeeperFinding = {
+  code: 'database-misconfigured',
+  message:
+    'max_lag has no effect while min-copies is above 1; remove that parameter of the resource, or set min-copies=1',
+};
+
 function beginRound(before: Readonly<KeeperMemory>, facts: KeeperFacts): KeeperRound {
   const state = nextState(before, facts);
   const history = nextHistory(before.history, facts);
@@ -124,7 +130,7 @@ function beginRound(before: Readonly<KeeperMemory>, facts: KeeperFacts): KeeperR
     sinceBefore: before.since,
     actions: [],
     obstacles: [],
-    warnings: [],
+    warnings: isOverruled ? [OVERRULED] : [],
     isEager: false,
     holdFor: null,
   };

@@ -9,6 +9,8 @@ import { passwordFile } from '../server/replication-settings.ts';
 import { configured, postmasterOf, serviceFile } from '../server/server.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
+import { optionsIn } from '../decide/options.ts';
+import { knownSettings } from '../server/shared-settings.ts';
 import { slotRecordFile } from '../server/slot-record.ts';
 import { forgetCommand, forgetSteps, keepStep, OPTION_FILES } from './kept-options.ts';
 import { keepersOf } from './keepers.ts';
@@ -120,6 +122,11 @@ async function checkData(
       'postgres-wrong-site',
     );
   await checkRelease(database, server, isPrimary);
+  const { minCopies } = optionsIn(knownSettings(server));
+  if (!isPrimary && minCopies >= Math.max(2, database.copies.sites.length))
+    database.warn(
+      `without this standby, all commits wait because of min-copies; unless you release the primary too, run there: geo postgres config ${ticket} min-copies=${String(Math.max(1, database.copies.sites.length - 1))}`,
+    );
   if ((await configured(server, 'listen_addresses')) === 'localhost')
     database.warn(
       `without geobooth, the server listens only on localhost; for clients on other hosts, set listen_addresses in ${server.config}`,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ticketsAfter } from '../../../../core/ring/readiness/votes-after.ts';
+import { lackOfCopies, ticketsAfter } from '../../../../core/ring/readiness/votes-after.ts';
 import { knowledgeOf, unreachable, type KnowledgePlan } from '../view/knowledge.ts';
 
 const address = (number: number): string => `192.0.2.1${String(number)}`;
@@ -41,3 +41,16 @@ test.each<[string, KnowledgePlan, number[], string[], number?]>([
   });
   expect(found.map(({ outcome }) => outcome)).toEqual(expected);
 });
+
+test.each([
+  [2, 2, 1],
+  [2, 3, 0],
+  [undefined, 2, 0],
+])(
+  'with min-copies %s, the removal of member %d stops the writes of %d tickets',
+  (minCopies, member, count) => {
+    const keeper = { database: { role: 'primary' }, takeoverMs: 0, minCopies };
+    const knowledge = knowledgeOf({ members: { 1: { ticket: { keeper } } } });
+    expect(lackOfCopies(knowledge, [address(member)])).toHaveLength(count);
+  },
+);

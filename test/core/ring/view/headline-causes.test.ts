@@ -25,6 +25,11 @@ const failed = {
   resources: web('stopped', { wrong: 'has failed' }),
   obstacles: [problem('resource-failed', 'cleanup')],
 };
+const withoutCopies = {
+  resources: web('started', { isUnpromoted: true, wrong: 'cannot commit' }),
+  obstacles: [problem('database-stalled', 'lower min-copies')],
+  keeper: { database: { role: 'primary' }, takeoverMs: 0, awaitsCatchUp: true },
+};
 const unmanaged = {
   resources: web('started', { isUnmanaged: true }),
   obstacles: [problem('resource-unmanaged', 'manage')],
@@ -47,6 +52,7 @@ test.each<[string, KnowledgePlan, string | null]>([
   ['would have no quorum', ring({}, {}, { members: { 3: refused } }), 'geo booth start'],
   ['it stops within', ring({}, {}, { members: { 2: refused, 3: refused } }), 'geo booth start'],
   ['DOWN at', ring(failed, { obstacles: [expired] }), 'cleanup'],
+  ['cannot commit', ring(withoutCopies, {}), 'lower min-copies'],
   ['starting at', ring({ resources: web('stopped') }, {}), null],
   ['but it has resource-unmanaged', ring(unmanaged, {}), 'manage'],
   ['failover is paused', ring(unmanaged, {}, { ticket: { pause } }), 'manage'],

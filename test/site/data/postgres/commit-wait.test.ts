@@ -188,7 +188,18 @@ describe('with `min-copies: 2`', () => {
   });
 
   test('asynchronous replication counts as synchronous', () => {
-    expect(nearbyKeeper('primary', { isNearby: false })({}, { data }).awaited).toBe('BCD');
+    expect(nearbyKeeper('primary', { isNearby: false })({}, { data })).toMatchObject({
+      awaited: 'BCD',
+      report: { warnings: [{ code: 'database-misconfigured' }] },
+    });
+  });
+
+  test('the advice lowers the rule only as far as needed', () => {
+    const { report } = nearbyKeeper('primary', everywhere)(
+      { C: dead, D: dead },
+      { data: { minCopies: 4 } },
+    );
+    expect(report.obstacles[0].next).toBe('geo postgres config db min-copies=2');
   });
 
   test('a third copy makes `nearby` wait for the distant sites', () => {
