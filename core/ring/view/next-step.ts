@@ -107,13 +107,16 @@ function isStoppedOnPurpose(held: ReturnType<typeof ticketIn>): boolean {
   return stopped.length > 0 && stopped.every((one) => one.isSwitchedOff === true);
 }
 
+const waitsForOtherSites = (held: ReturnType<typeof ticketIn>): boolean =>
+  held?.keeper?.awaitsCatchUp === true;
+
 function moveAway(facts: StepFacts): Step {
   const { about, findings, seen } = facts;
   const { ticket, leader } = facts.ticket;
   const held = ticketIn(seen.find(({ address }) => address === leader)?.report, ticket);
   // The move would be refused, because it stops another service.
   if (held?.alsoStops !== undefined) return null;
-  if (isStoppedOnPurpose(held) || held?.keeper?.awaitsCatchUp === true) return null;
+  if (isStoppedOnPurpose(held) || waitsForOtherSites(held)) return null;
   const target = moveTarget(facts);
   const isDown =
     about.verdict?.state === 'down' ||

@@ -1,6 +1,7 @@
 /** Measures the age of the oldest commit that waits at the primary, and finds what it waits for. That age is the primary's health. */
 import type { Data, SessionFacts, WalSender } from './facts.ts';
 import type { PrimaryRound } from './round.ts';
+import type { WalSample } from './wal-history.ts';
 
 export interface CommitWait {
   /** Steps observe a commit late, so it may be a little older. */
@@ -15,6 +16,8 @@ const NO_WAIT: CommitWait = { ageMs: 0, senders: [], isReplay: false, isDisk: fa
 
 /** A lost standby holds commits up for this long: its connection times out after 3 s, and a quorum then stores the mark. */
 export const HELD_MS_MAX = 4000;
+
+const [RELEASED_WITHIN_MS, REPLAY_AWAITED_MS] = [400, 10_000];
 
 const namesInForce = ({ names }: SessionFacts): readonly string[] =>
   names.match(/geobooth_\w+/g) ?? [];
@@ -34,6 +37,28 @@ const awaitedSenders = (session: SessionFacts): readonly WalSender[] =>
     ? []
     : session.senders.filter(({ name }) => namesInForce(session).includes(name));
 
+/** A session may ask for `remote_apply` although the server's default does not. Only its wait shows that. */
+function isWaitingForReplay(
+  session: SessionFacts,
+  { lsn, atMs }: WalSample,
+  nowMs: number,
+): boolean {
+  const senders = awaitedSenders(session);
+  return (
+    nowMs - atMs >= RELEASED_WITHIN_MS &&
+    !isStandbyMissing(session) &&
+    senders.every(({ flushLsn }) => flushLsn >= lsn) &&
+    senders.some(({ replayLsn }) => replayLsn < lsn)
+  );
+}
+
+const confirmedLsnOf = (session: SessionFacts, needsReplay: boolean): number =>
+  session.waitingTransaction !== null && isStandbyMissing(session)
+    ? 0
+    : Math.min(
+        ...awaitedSenders(session).map((one) => (needsReplay ? one.replayLsn : one.flushLsn)),
+      );
+
 /**
  * PostgreSQL does not show since when a commit waits. But none is older than the oldest WAL that the disk or an awaited standby lacks,
  * unless the same transaction still waits. Call it once in each step, before `commitWaitOf`.
@@ -51,10 +76,8 @@ export function watchCommits({ state, server, memory, nowMs }: PrimaryRound, { w
       : before.waiter?.transaction === transaction
         ? before.waiter
         : { ...present, transaction };
-  const confirmed =
-    transaction !== null && isStandbyMissing(session)
-      ? 0
-      : Math.min(...awaitedSenders(session).map(({ flushLsn }) => flushLsn));
+  if (waiter !== null && isWaitingForReplay(session, waiter, nowMs)) state.replayAwaitedMs = nowMs;
+  const confirmed = confirmedLsnOf(session, nowMs - state.replayAwaitedMs < REPLAY_AWAITED_MS);
   const lacking = memory.history.find(
     ({ lsn, insertedLsn }) => lsn > confirmed || insertedLsn > wal.end,
   );
@@ -71,7 +94,6 @@ export function commitWaitOf({ state, server, data, nowMs }: PrimaryRound): Comm
   const isDisk = data.wal.end < then.insertedLsn;
   const awaited = awaitedSenders(session);
   const unstored = awaited.filter(({ flushLsn }) => flushLsn < then.lsn);
-  // A session may ask for `remote_apply` although the server's default does not.
   const isReplay = unstored.length === 0 && !isDisk && !isStandbyMissing(session);
   const senders = isReplay ? awaited.filter(({ replayLsn }) => replayLsn < then.lsn) : unstored;
   return { ageMs: nowMs - then.atMs, senders, isReplay, isDisk };

@@ -22,7 +22,7 @@ import {
   type KeeperRound,
 } from './round.ts';
 import { failoverSlotsOf, slotsIn } from './slots.ts';
-import { minCopiesOf } from './slow-standbys.ts';
+import { isMinCopiesPending, minCopiesOf } from './slow-standbys.ts';
 import { transferIn } from './wal-transfer.ts';
 import { hasFullVolume } from './volumes.ts';
 import { latestTimeline } from './wal.ts';
@@ -63,10 +63,14 @@ export function noteOf(round: KeeperRound): KeeperNote {
 
 function replicationIn(
   round: KeeperRound,
-): Pick<KeeperNote, 'isStreaming' | 'isLeaving' | 'awaits' | 'isNearby' | 'isUnproven'> {
+): Pick<
+  KeeperNote,
+  'isStreaming' | 'isLeaving' | 'awaits' | 'isNearby' | 'isUnproven' | 'isMinCopiesPending'
+> {
   const { server, ring, memory, data } = round;
   return {
     ...(round.setup.isNearby === true && { isNearby: true, isUnproven: memory.isUnproven }),
+    ...(isPrimary(round) && isMinCopiesPending(round) && { isMinCopiesPending: true }),
     isStreaming: server?.isStreaming === true,
     isLeaving:
       'fault' in data ||

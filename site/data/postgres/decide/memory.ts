@@ -122,6 +122,10 @@ export interface PrimaryState extends Holder {
   /** The oldest commit that waits: the WAL when it began to. `waiter`: the same for a transaction that was seen waiting for a standby. */
   oldestCommit:
     (WalSample & { readonly waiter: (WalSample & { readonly transaction: number }) | null }) | null;
+  /** When a commit last waited only for a replay. */
+  replayAwaitedMs: number;
+  /** The setting was empty, and the checkpointer may not have told the backends yet that it has changed. */
+  mayBeUnenforced: boolean;
   /** The end of a record, for a floor when the standbys are in the middle of one. */
   recordLsn: number;
   raiseAtMs: number;
@@ -136,7 +140,7 @@ export type RoleState = StandbyState | CandidateState | PrimaryState;
 /** Conditions whose duration matters, by the role in which they can hold. */
 export interface Conditions {
   readonly any: 'stuck' | 'hung' | 'blocked' | 'leaving' | 'lagging' | 'ungranted';
-  readonly primary: 'unapplied' | 'unarchived' | 'doubled' | 'full' | 'holding';
+  readonly primary: 'unapplied' | 'unarchived' | 'doubled' | 'full' | 'holding' | 'enforced';
   readonly follower: 'adrift' | 'opening' | 'stranded' | 'fetching' | 'outdated';
 }
 
@@ -238,6 +242,8 @@ const newPrimary = (holder: Holder): PrimaryState => ({
   openedMs: null,
   waiting: null,
   oldestCommit: null,
+  replayAwaitedMs: -Infinity,
+  mayBeUnenforced: false,
   recordLsn: 0,
   raiseAtMs: 0,
   gapUntil: null,

@@ -6,7 +6,7 @@ import type { Data, RunningServer, SessionFacts, WalSender } from './facts.ts';
 import { canReleaseCommits, sendersOf } from './replication.ts';
 import type { Site } from './ring-record.ts';
 import { lastedMs, timeLeftText, type PrimaryRound } from './round.ts';
-import { minCopiesOf } from './slow-standbys.ts';
+import { isMinCopiesPending, minCopiesOf } from './slow-standbys.ts';
 import { outageOfVolumes } from './volumes.ts';
 import { stillMs } from './wal-history.ts';
 import { latestTimeline } from './wal.ts';
@@ -33,11 +33,19 @@ export function outageOfPrimary(
   mayDecide: boolean,
 ): Outage | null {
   if (!server.isOpen) return { why: 'it is recovering or shutting down' };
-  const { session } = server;
   const why = outageOfVolumes(round) ?? outageOfServer(round, server);
   if (why !== null) return { why };
-  if (session === null) return null;
+  return server.session && outageOfCommits(round, server.session, data, mayDecide);
+}
+
+function outageOfCommits(
+  round: PrimaryRound,
+  session: SessionFacts,
+  data: Data,
+  mayDecide: boolean,
+): Outage | null {
   const wait = commitWaitOf(round);
+  if (isMinCopiesPending(round) && wait.ageMs === 0) return null;
   const sites = holdingSites(round, session, data);
   // An idle database has no commit that could wait.
   const isMissing = isStandbyMissing(session) && lastedMs(round, 'blocked') >= STALLED_MS;

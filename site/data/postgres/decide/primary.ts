@@ -14,6 +14,7 @@ import {
   standbyAt,
   type PrimaryRound,
 } from './round.ts';
+import { watchEnforcement } from './slow-standbys.ts';
 import { keepSlotsOfPrimary } from './slots.ts';
 import { latestTimeline, positionAt } from './wal.ts';
 
@@ -28,6 +29,7 @@ export function keepPrimary(round: PrimaryRound, data: Data, mayDecide: boolean)
   const { state, ring } = round;
   state.openedMs ??= round.nowMs;
   noteUnsyncedCommits(round, data);
+  watchEnforcement(round);
   if (ring === null || ring.token === null || !mayDecide) return applyWaiting(round, data, false);
   const changes = watchStandbys(round, ring, data);
   const before = state.waiting;

@@ -155,13 +155,15 @@ export const canReleaseCommits = ({ inspection, diskSilentMs, memory }: PrimaryR
   diskSilentMs === 0 &&
   memory.failures['wait-for'] === undefined;
 
-/** `min-copies` lets no commit succeed without the site, so nothing is gained by giving it up. */
+/** `min-copies` lets no commit succeed sooner without the site, because too few others have as much WAL. */
 function isNeededCopy(round: PrimaryRound, site: Site): boolean {
   const { ring, data } = round;
   if (ring === null || 'fault' in data) return false;
   const { timeline } = latestTimeline(data.wal);
+  const lsnOf = (one: Site): number | undefined =>
+    sendersOf(round, one, timeline).find(({ isStreaming }) => isStreaming)?.flushLsn;
   const others = countedSites(round, ring).filter(
-    (one) => one !== site && sendersOf(round, one, timeline).some(({ isStreaming }) => isStreaming),
+    (one) => one !== site && (lsnOf(one) ?? -1) >= (lsnOf(site) ?? 0),
   );
   return others.length + 1 < minCopiesOf(round);
 }

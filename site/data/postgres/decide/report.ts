@@ -19,23 +19,28 @@ const faultTimeOf = (
     ? {}
     : { faultEpochMs: Math.round(epochMs - stall.forMs) };
 
+/** The cluster calls the server promoted before the next step, and it must not count as up meanwhile. */
+function reportStall(round: KeeperRound, stall: Outage | null): Outage | null {
+  const isPromoted =
+    round.intent === 'primary' || (!isFollower(round) && round.server?.isOpen === true);
+  if (stall === null || !isPromoted) return null;
+  round.obstacles.push({
+    code: 'database-stalled',
+    message: `the database cannot commit: ${stall.why}${stall.figures ?? ''}`,
+    ...(stall.next !== undefined && { next: stall.next }),
+  });
+  return stall;
+}
+
 export function reportOf(
   round: KeeperRound,
   verdict: { readonly isFinal: boolean; readonly refusal: string | null },
   found: Outage | null,
 ): KeeperReport {
-  const { setup, obstacles, warnings, intent } = round;
+  const { setup, obstacles, warnings } = round;
   const refusal = verdict.isFinal ? verdict.refusal : null;
   const preparation = prepareMove(round);
-  // The cluster calls the server promoted before the next step, and it must not count as up meanwhile.
-  const isPromoted = intent === 'primary' || (!isFollower(round) && round.server?.isOpen === true);
-  const stall = isPromoted ? found : null;
-  if (stall !== null)
-    obstacles.push({
-      code: 'database-stalled',
-      message: `the database cannot commit: ${stall.why}${stall.figures ?? ''}`,
-      ...(stall.next !== undefined && { next: stall.next }),
-    });
+  const stall = reportStall(round, found);
   const outage =
     refusal === null
       ? stall && `cannot commit: ${stall.why}`

@@ -2,7 +2,7 @@
 import { commitWaitOf, HELD_MS_MAX } from './commit-wait.ts';
 import type { KeeperFacts, WalSender } from './facts.ts';
 import type { Site } from './ring-record.ts';
-import { noteStandby, standbyAt, type PrimaryRound } from './round.ts';
+import { ENFORCED_MS, lastedMs, noteStandby, standbyAt, type PrimaryRound } from './round.ts';
 import { keepsUp } from './wal-history.ts';
 
 /** Before it returns, a standby that has held commits up must keep up for this long. Each further time doubles it. */
@@ -15,6 +15,23 @@ export const minCopiesOf = ({ data }: Pick<KeeperFacts, 'data'>): number =>
 /** The site would enforce `min-copies` after a failover. */
 export const knowsMinCopies = (facts: KeeperFacts, { note }: Site): boolean =>
   (note?.minCopies ?? 1) >= minCopiesOf(facts);
+
+/** Backends learn only from the checkpointer that the setting is no longer empty. Call it once in each step. */
+export function watchEnforcement(round: PrimaryRound): void {
+  const { state, server } = round;
+  if (server?.session?.names === '') state.mayBeUnenforced = true;
+  else if (server?.session?.isEnforced === true && lastedMs(round, 'enforced') >= ENFORCED_MS)
+    state.mayBeUnenforced = false;
+  if (isMinCopiesPending(round))
+    round.warnings.push({
+      code: 'keeper-failing',
+      message:
+        'min-copies is not in force yet, because the checkpointer of the server has not read the new setting',
+    });
+}
+
+export const isMinCopiesPending = (round: PrimaryRound): boolean =>
+  minCopiesOf(round) > 1 && round.state.mayBeUnenforced;
 
 /** True: it has held a commit up for longer than a lost standby would. */
 export function isHoldingCommits(round: PrimaryRound, site: Site, sender: WalSender): boolean {

@@ -50,9 +50,32 @@ export const changeOptions = (
     name: 'config',
     survey: () => open().then((keepers) => surveyOptions(keepers, options)),
     plan: (survey) => planOptions(survey, options, isForced),
-    perform: ({ site, task }, { order }) => order(site, task).then(() => []),
+    perform: async ({ site, task }, keepers) => {
+      await keepers.order(site, task);
+      if (site === keepers.holder) await awaitMinCopies(keepers, site, options);
+      return [];
+    },
   }),
 });
+
+const ENFORCE_MS = 30_000;
+
+/** The operator may rely on the rule as soon as the command has succeeded. */
+async function awaitMinCopies(
+  keepers: Keepers,
+  site: string,
+  { minCopies = 1 }: DatabaseOptions,
+): Promise<void> {
+  const isInForce = async (): Promise<boolean> => {
+    const note = await noteIfAny(keepers, site);
+    return note?.minCopies === minCopies && note.isMinCopiesPending !== true;
+  };
+  if (minCopies > 1 && !(await keepers.until(isInForce, ENFORCE_MS)))
+    throw new PostgresFailure(
+      `min-copies is stored, but the primary at ${site} does not enforce it yet; see "geo status ${keepers.ticket}"`,
+      'postgres-order-failed',
+    );
+}
 
 async function surveyOptions(keepers: Keepers, options: DatabaseOptions): Promise<OptionsSurvey> {
   const { holder } = keepers;

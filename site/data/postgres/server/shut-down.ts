@@ -14,7 +14,7 @@ import {
 import { PostgresFailure } from './failure.ts';
 import { stallWatch } from './work-done.ts';
 
-/** A shutdown waits for every client of replication to confirm all WAL, but only the other sites need it now. */
+/** A shutdown waits for every client of replication to confirm all WAL, but only the site that continues needs it now. */
 const OTHER_CLIENTS_MS = 2000;
 /** After its last checkpoint and its senders, the server waits only for the archiver. The next primary archives what is left. */
 const ARCHIVER_MS = 3000;
@@ -64,7 +64,7 @@ async function askToEnd(server: Server, patienceMs: number, limits: ShutdownLimi
   signal(pid, 'SIGINT');
   if (await waitFor(isDown, within(OTHER_SITES_MS), CHECK_MS)) return;
   const isStuck = stallWatch(pid, stuckMs);
-  let writtenMs = Infinity;
+  let [writtenMs, isHung] = [Infinity, false];
   // A sender whose socket is full reports its end to the client first, and gives that up only after a further signal.
   const areSendersGone = (): boolean => {
     const nowMs = performance.now();
@@ -72,19 +72,22 @@ async function askToEnd(server: Server, patienceMs: number, limits: ShutdownLimi
     if (state?.startsWith('shut down') === true) writtenMs = Math.min(writtenMs, nowMs);
     const ours = processesTitled(server, new RegExp(`: walsender ${ROLE} `));
     for (const one of processesTitled(server, /: walsender/)) {
-      const ownMs = (pids ?? ours).includes(one) ? (limitMs ?? Infinity) : OTHER_SITES_MS;
-      const isForeignLate = !ours.includes(one) && nowMs >= startMs + OTHER_CLIENTS_MS;
-      if (isForeignLate || nowMs >= writtenMs + ownMs) signal(one, 'SIGTERM');
+      const dueMs = (pids ?? ours).includes(one)
+        ? writtenMs + (limitMs ?? Infinity)
+        : Math.min(writtenMs + OTHER_SITES_MS, startMs + OTHER_CLIENTS_MS);
+      if (nowMs >= dueMs) signal(one, 'SIGTERM');
+      // It would hold up the checkpoint too, which only a copy that lacks commits has to wait for.
+      isHung ||= limitMs !== null && nowMs >= dueMs + OTHER_CLIENTS_MS;
     }
     return (
       state === 'shut down' && processesTitled(server, /: (?:walsender|checkpointer)/).length === 0
     );
   };
   await waitFor(
-    () => isDown() || isStuck() || areSendersGone(),
+    () => isDown() || isStuck() || areSendersGone() || isHung,
     within(Infinity),
     SENDERS_EVERY_MS,
   );
-  if (!(await waitFor(isDown, within(ARCHIVER_MS), CHECK_MS))) signal(pid, 'SIGQUIT');
+  if (!(await waitFor(isDown, within(isHung ? 0 : ARCHIVER_MS), CHECK_MS))) signal(pid, 'SIGQUIT');
   await waitFor(isDown, IMMEDIATE_MS);
 }

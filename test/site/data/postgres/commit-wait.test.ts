@@ -69,6 +69,17 @@ test('a standby whose replay holds a commit up is marked, and returns only when 
   expect(see({}, { seconds: 12 }).behind).toBe('');
 });
 
+test('a replay that crawls is noticed although the oldest commit keeps changing', () => {
+  const see = nearbyKeeper('primary', everywhere);
+  let step;
+  for (let second = 1; second <= 14; second += 1) {
+    const [lsn, replayed] = [END + 80 * second, END + 32 * second];
+    const scene = { data: { wal: walUntil(lsn) }, session: { waitingTransaction: second >> 1 } };
+    step = see({ B: at(lsn), C: at(lsn, replayed), D: at(lsn) }, { seconds: 1, ...scene });
+  }
+  expect(step.behind).toBe('C');
+});
+
 test('the age is that of a later commit once the standby has the earlier WAL', () => {
   const see = nearbyKeeper('primary', everywhere);
   const scene = (end, waitingTransaction, seconds) => ({
@@ -160,6 +171,24 @@ describe('with `min-copies: 2`', () => {
     const step = underLoad(everywhere, data)({ B: 12, C: 12, D: 12 }, 30);
     expect([step.behind.length, step.awaited.length]).toEqual([2, 1]);
     expect(step.report.obstacles[0].message).toMatch(/oldest for 1\d s; it lacks 12 MB/);
+  });
+
+  test('the standby with the most WAL is the one that stays', () => {
+    expect(underLoad(everywhere, data)({ B: 6, C: 12, D: 9 }, 9).awaited).toContain('B');
+  });
+
+  test('the rule is not called in force before the checkpointer has read the setting', () => {
+    const see = nearbyKeeper('primary', everywhere);
+    const sites = { B: dead, C: dead, D: dead };
+    see(sites);
+    const early = see(sites, { seconds: 15, data, session: { isEnforced: false } });
+    expect([early.note.isMinCopiesPending, early.report.outage]).toEqual([true, undefined]);
+    expect(early.report.warnings).toMatchObject([{ code: 'keeper-failing' }]);
+    const late = see(sites, { data });
+    expect([late.note.isMinCopiesPending, late.report.outage]).toEqual([
+      undefined,
+      expect.any(String),
+    ]);
   });
 
   test('commits wait even if every standby has to be marked', () => {
