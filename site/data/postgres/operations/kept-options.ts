@@ -50,7 +50,7 @@ export type KeptOptions = Static<typeof KeptOptions>;
 /** The files beside the data directory that hold options. */
 export const OPTION_FILES = [sharedSettingsFile, minCopiesFile, poolersFile, acceptedFile];
 
-export const keptPath = ({ context, ticket }: LocalDatabase): string =>
+const keptPath = ({ context, ticket }: LocalDatabase): string =>
   statePath(context.here().stateDir, 'postgres/*.released', encodeURIComponent(ticket));
 
 export const forgetCommand = ({ context, ticket }: LocalDatabase): string =>
