@@ -50,13 +50,12 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
   const isAble = (site: DatabaseSite): boolean =>
     hasMajority(site) &&
     !CONDITIONS.some((one) => one !== 'broken' && one !== 'lacksWal' && suffers(world, site, one));
-  /** postgresql-failures.md: a site that is behind does not take over. Only its replay and the data of the marker could prove that it lacks no commit. */
+  /** postgresql-failures.md: a site that is behind does not take over. Only the data of the marker could prove that it lacks no commit. */
   const isBarredByUnprovenMark = (site: DatabaseSite): boolean => {
     const [marker, { member, running }] = [book.markers.get(site.address), hostOf(ring, site.name)];
     const isMarked = running?.member.tickets.get(ticket)?.state.copies?.behind.includes(member.id);
     if (isMarked !== true || marker === undefined) return false;
-    const isPaused = (site.process?.pausedLsn ?? null) !== null;
-    return !peersOf(site).includes(marker.name) || book.reverted.has(marker) || isPaused;
+    return !peersOf(site).includes(marker.name) || book.reverted.has(marker);
   };
   const mayTakeOver = (site: DatabaseSite): boolean => {
     const healthy = scene.hosts.filter(({ name }) => peersOf(site).includes(name));
