@@ -61,6 +61,14 @@ describeWith(needs, 'a move', () => {
     expect(await hosts.sql(primary, 'show fsync')).toBe('on');
   });
 
+  test('leaves a standby that takes a new parameter', async () => {
+    await moveAfter(async ({ standby: site, settle }) => {
+      await hosts.say(site, 'geo resource update postgres-db keep_wal=300MB --wait');
+      await untilAnswer(site, 'show wal_keep_size', '300MB');
+      await settle();
+    });
+  });
+
   test('works if a limit differs between the sites, and the limit can be lowered', async () => {
     const restartWith = async (site: Name, limit: number) => {
       await hosts.sql(site, `alter system set max_connections = ${limit}`);

@@ -78,6 +78,13 @@ describeWith([...needs, 'pacemaker'], 'PostgreSQL at a Pacemaker site', () => {
     expect(twoWritersMs(hosts.writes())).toBe(0);
   });
 
+  test('takes a new parameter after a demotion', async () => {
+    await hosts.say(two, 'geo resource update postgres-db keep_wal=300MB --wait');
+    await expect
+      .poll(() => hosts.sql(two, 'show wal_keep_size'), { timeout: 60_000 })
+      .toBe('300MB');
+  });
+
   test('a move of the booth group costs neither service nor protection', async () => {
     await untilStatus(hosts, one, /\(ready, in sync\)/);
     await hosts.say(one, `geo move db ${SITE_TWO}`);

@@ -10,7 +10,7 @@ import { createOperatorBook } from '../checkers/operator-book.ts';
 import { createPauses } from '../checkers/pauses.ts';
 import { declaredStopMsOf } from '../../../site/simulation/plan.ts';
 import type { SiteAgent } from './agent.ts';
-import { hasRecord } from './records.ts';
+import { hasRecord, RECORD_BYTES } from './records.ts';
 import { CONDITIONS, suffers, type DatabaseSite, type DatabaseWorld } from './server.ts';
 
 /** From the last change of the faults. It has room for a lease, a promotion that hangs, a wait of 30 s before a move, and that move. */
@@ -77,21 +77,31 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
     isGranted(site)
       ? !isInMaintenance(site) || (phase === 'primary' && site.process !== null)
       : mayTakeOver(site);
-  const mayConfirm = (site: DatabaseSite): boolean =>
-    isAble(site) && !suffers(world, site, 'broken') && site.linkLimits.length === 0;
-  /** postgresql-failures.md: with `min-copies`, commits wait for a standby however long that takes, and the primary stays. */
-  const hasEnoughCopies = (site: DatabaseSite): boolean => {
-    const holder = world.sites.find((one) => isGranted(one) && isAble(one)) ?? site;
-    const copies = world.sites.filter(
-      (one) =>
-        mayConfirm(one) &&
-        peersOf(holder).includes(one.name) &&
-        one.disk.system === site.disk.system &&
-        (one.process?.pausedLsn ?? null) === null &&
-        !isInMaintenance(one),
+  const copiesBeside = (primary: DatabaseSite): DatabaseSite[] =>
+    world.sites.filter(
+      (site) =>
+        isAble(site) &&
+        !suffers(world, site, 'broken') &&
+        peersOf(primary).includes(site.name) &&
+        site.disk.system === primary.disk.system &&
+        (site.process?.pausedLsn ?? null) === null &&
+        !isInMaintenance(site),
     );
-    return world.minCopies === 1 || (copies.includes(holder) && copies.length >= world.minCopies);
+  const areEnough = (primary: DatabaseSite, copies: DatabaseSite[]): boolean =>
+    copies.includes(primary) && copies.length >= world.minCopies;
+  /** postgresql-failures.md: with `min-copies`, commits wait for a standby that lags on a slow link, and the primary stays. */
+  const waitsForSlowLink = (holder: DatabaseSite): boolean => {
+    const copies = copiesBeside(holder);
+    const isLagging = ({ disk, linkLimits }: DatabaseSite): boolean =>
+      linkLimits.length + holder.linkLimits.length > 0 &&
+      holder.disk.last.lsn - disk.last.lsn > RECORD_BYTES.bulk;
+    const current = copies.filter((one) => !isLagging(one));
+    return areEnough(holder, copies) && !areEnough(holder, current);
   };
+  /** postgresql-failures.md: with `min-copies`, commits wait while too few sites could serve together. */
+  const hasEnoughCopies = (site: DatabaseSite): boolean =>
+    world.minCopies === 1 ||
+    (areEnough(site, copiesBeside(site)) && !world.sites.filter(isGranted).some(waitsForSlowLink));
   /** The site that the clients can expect to be served by, if no other one serves them. */
   const goodCopy = (): DatabaseSite | undefined =>
     operators.belief(ticket) !== 'held' || book.lostMs > book.acknowledgedMs

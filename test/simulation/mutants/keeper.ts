@@ -152,6 +152,12 @@ export const keeperMutants: readonly Mutant[] = [
     edit('slow-standbys.ts', '(data.minCopies ?? 1)', '1'),
   ),
   outage(
+    'keeper-stays-without-copies',
+    'a primary that cannot replicate stays because of min-copies, although two other sites could serve',
+    'primary-that-needs-a-second-copy-cannot-replicate',
+    edit('outage.ts', 'isHopeless && couldOthersServe(round)', 'false'),
+  ),
+  outage(
     'keeper-fetches-no-wal',
     'a standby yields to a site with later WAL that may not take over',
     'excluded-site-has-later-wal',

@@ -74,6 +74,18 @@ export const slowLinkScenarios: readonly Scenario[] = [
     plan: { ...databasePlan({ items: [...bulkOverSlowLink('B'), until(70_000)] }), ...twoCopies },
   },
   {
+    name: 'primary-that-needs-a-second-copy-cannot-replicate',
+    story:
+      'With `min-copies: 2`, no standby can reach the primary. The other two sites must serve together.',
+    plan: {
+      ...databasePlan({
+        hosts: [...'ABC'].map((name) => databaseSite(name)),
+        items: [trouble('broken replication', 'A', 8000)],
+      }),
+      ...twoCopies,
+    },
+  },
+  {
     name: 'second-copy-is-lost-in-a-failover',
     story:
       'With `min-copies: 2`, the primary and a standby lose their power. The last site must acknowledge nothing until one returns.',

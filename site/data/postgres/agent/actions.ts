@@ -60,6 +60,9 @@ const CHECK_MS = 10;
 /** An action fails if the keeper ends this often. */
 const KEEPERS_MAX = 3;
 
+/** The script of the agent has joined them into one line, which it can compare without starting a program. */
+const parameters = process.env['GEOBOOTH_PARAMETERS'] ?? '';
+
 const patience = (limitMs: number): number => Math.max(limitMs / 2, limitMs - RESERVE_MS);
 
 /** The score never depends on the primary: a standby that has lost it is needed most. */
@@ -135,13 +138,26 @@ export const start: Action = async (resource, limitMs) => {
       `another program has started the server in ${resource.pgdata} as a primary`,
     );
   await endKeeper(resource);
+  writeRuntimeFile(resource, 'parameters', parameters);
   await ask(resource, 'standby', 'standby', Math.min(START_MS, patience(limitMs)));
   setScore(resource);
   return OCF.success;
 };
 
+/** A cluster does not restart a resource for new parameters if its last operation was a demotion, so a standby does that itself. */
+async function takeNewParameters(resource: Resource, limitMs: number): Promise<void> {
+  const isChanged = (readRuntimeFile(resource, 'parameters') ?? parameters) !== parameters;
+  const isManaged = process.env['OCF_RESKEY_CRM_meta_is_managed'] !== 'false';
+  if (!isChanged || !isManaged || readRuntimeFile(resource, 'phase') !== 'standby') return;
+  await endServer(resource, limitMs / 2);
+  writeRuntimeFile(resource, 'parameters', parameters);
+  startKeeper(resource);
+}
+
 export const promote: Action = async (resource, limitMs) => {
-  if (!(await ask(resource, `promote ${process.pid}`, 'primary', patience(limitMs))))
+  const endMs = performance.now() + patience(limitMs);
+  await takeNewParameters(resource, limitMs);
+  if (!(await ask(resource, `promote ${process.pid}`, 'primary', endMs - performance.now())))
     throw new PostgresFailure(
       `the server has not finished its recovery in time; see ${resource.log}`,
     );
@@ -184,14 +200,16 @@ export const demote: Action = async (resource, limitMs) => {
 
 export const stop: Action = async (resource, limitMs) => {
   await endServer(resource, limitMs);
-  for (const note of ['phase', 'score', 'conf'] as const) writeRuntimeFile(resource, note, null);
+  for (const note of ['phase', 'score', 'parameters', 'conf'] as const)
+    writeRuntimeFile(resource, note, null);
   // Poolers must still follow the primary, and other sites may need the WAL of this one.
   if (resource.isPresent) startKeeper(resource);
   return OCF.success;
 };
 
 /** The script of the agent answers most monitors itself. This one runs for a probe, and if the keeper has news or is gone. */
-export const monitor: Action = async (resource) => {
+export const monitor: Action = async (resource, limitMs) => {
+  await takeNewParameters(resource, limitMs);
   const phase = readRuntimeFile(resource, 'phase');
   const state = phase === null ? null : readKeeperState(resource);
   const why =

@@ -112,6 +112,7 @@ type Note =
   | 'server'
   | 'state'
   | 'score'
+  | 'parameters'
   | 'conf'
   | 'senders'
   | 'demotion';

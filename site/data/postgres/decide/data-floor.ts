@@ -11,9 +11,12 @@ export interface DataFloor extends Position {
   readonly resumedLsn: number;
   /** Where the WAL of a primary begins that has continued after a crash, until all sites follow it. A standby with more of it proves a loss. */
   readonly doubtedLsn: number;
+  /** The `min-copies` of the last primary, for a site that has missed the change. Absent: 1. */
+  readonly minCopies?: number;
 }
 
-const FORMAT = '01';
+/** A minimum is added to the second value. A release that would ignore it thus takes the floor for foreign, and promotes nothing. */
+const FORMAT = { plain: 0x01, withMinCopies: 0x80 } as const;
 const DIGITS = { system: 16, timeline: 8, lsn: 14 } as const;
 
 const hex = (value: number | bigint, digits: number): string =>
@@ -27,9 +30,10 @@ export const floorText = ({
   archivedLsn,
   resumedLsn,
   doubtedLsn,
+  minCopies = 1,
 }: DataFloor): string =>
   [
-    FORMAT,
+    hex(minCopies > 1 ? FORMAT.withMinCopies + minCopies : FORMAT.plain, 2),
     hex(BigInt(system), DIGITS.system),
     hex(timeline, DIGITS.timeline),
     ...[begin, lsn, archivedLsn, resumedLsn, doubtedLsn].map((one) => hex(one, DIGITS.lsn)),
@@ -37,10 +41,11 @@ export const floorText = ({
 
 /** A floor in another format names no system, so all data counts as foreign. */
 export function floorOf(text: string): DataFloor {
-  const [, system = '0', ...numbers] =
-    /^01(.{16})(.{8})(.{14})(.{14})(.{14})(.{14})(.{14})$/.exec(text) ?? [];
+  const [, format = '0', system = '0', ...numbers] =
+    /^(01|[89a-f].)(.{16})(.{8})(.{14})(.{14})(.{14})(.{14})(.{14})$/.exec(text) ?? [];
   const [timeline = 0, begin = 0, lsn = 0, archivedLsn = 0, resumedLsn = 0, doubtedLsn = 0] =
     numbers.map((one) => Number.parseInt(one, 16));
+  const minCopies = Number.parseInt(format, 16) - FORMAT.withMinCopies;
   return {
     system: String(BigInt(`0x${system}`)),
     timeline,
@@ -49,6 +54,7 @@ export function floorOf(text: string): DataFloor {
     archivedLsn,
     resumedLsn,
     doubtedLsn,
+    ...(minCopies > 1 && { minCopies }),
   };
 }
 
@@ -74,5 +80,6 @@ export function floorToContinue(wal: Wal, floor: DataFloor | null, isWaived: boo
     archivedLsn: below(floor.archivedLsn),
     resumedLsn: below(floor.resumedLsn),
     doubtedLsn: 0,
+    minCopies: floor.minCopies,
   };
 }

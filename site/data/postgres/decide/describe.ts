@@ -22,7 +22,7 @@ import {
   type KeeperRound,
 } from './round.ts';
 import { failoverSlotsOf, slotsIn } from './slots.ts';
-import { isMinCopiesPending, minCopiesOf } from './slow-standbys.ts';
+import { isMinCopiesInFloor, isMinCopiesPending, minCopiesOf } from './slow-standbys.ts';
 import { transferIn } from './wal-transfer.ts';
 import { hasFullVolume } from './volumes.ts';
 import { latestTimeline } from './wal.ts';
@@ -70,7 +70,8 @@ function replicationIn(
   const { server, ring, memory, data } = round;
   return {
     ...(round.setup.isNearby === true && { isNearby: true, isUnproven: memory.isUnproven }),
-    ...(isPrimary(round) && isMinCopiesPending(round) && { isMinCopiesPending: true }),
+    ...(isPrimary(round) &&
+      (isMinCopiesPending(round) || !isMinCopiesInFloor(round)) && { isMinCopiesPending: true }),
     isStreaming: server?.isStreaming === true,
     isLeaving:
       'fault' in data ||

@@ -65,9 +65,15 @@ function outageOfCommits(
     figures,
     forMs: wait.ageMs,
     next: `geo postgres config ${round.setup.ticket} min-copies=${String(Math.min(possible, minCopiesOf(round) - 1))}`,
-    staysHere: mayDecide,
+    staysHere: mayDecide && !(isHopeless && couldOthersServe(round)),
   };
 }
+
+/** Enough other sites have a standby that is able to follow, so the fault is most likely here. */
+const couldOthersServe = (round: PrimaryRound): boolean =>
+  (round.ring?.others ?? []).filter(
+    ({ isPresent, note }) => isPresent && note?.role === 'standby' && !note.isLeaving,
+  ).length >= minCopiesOf(round);
 
 const streamingSenders = ({ senders, names }: SessionFacts): readonly WalSender[] =>
   senders.filter(({ name, isStreaming }) => isStreaming && names.includes(name));

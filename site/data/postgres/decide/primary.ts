@@ -14,7 +14,7 @@ import {
   standbyAt,
   type PrimaryRound,
 } from './round.ts';
-import { watchEnforcement } from './slow-standbys.ts';
+import { isMinCopiesInFloor, minCopiesOf, watchEnforcement } from './slow-standbys.ts';
 import { keepSlotsOfPrimary } from './slots.ts';
 import { latestTimeline, positionAt } from './wal.ts';
 
@@ -106,12 +106,13 @@ function raiseFloor(round: PrimaryRound, ring: RingRecord, data: Data): void {
     ...(lsn > before.lsn ? positionAt(data.wal, lsn) : {}),
     archivedLsn: archivedLsnOf(round, before),
     doubtedLsn: haveAllFollowed ? 0 : before.doubtedLsn,
+    minCopies: minCopiesOf(round),
   });
-  // The first floor and the end of a waiver do not wait for a heartbeat.
-  const isFirst = before !== ring.floor;
+  // The first floor, the end of a waiver and a new minimum do not wait for a heartbeat.
+  const isUrgent = before !== ring.floor || !isMinCopiesInFloor(round);
   if (
-    (isFirst || value !== floorText(before)) &&
-    changeRecord(round, ring, { kind: isFirst ? 'floor' : 'next-floor', value })
+    (isUrgent || value !== floorText(before)) &&
+    changeRecord(round, ring, { kind: isUrgent ? 'floor' : 'next-floor', value })
   )
     state.raiseAtMs = nowMs + RAISE_EVERY_MS;
 }

@@ -24,6 +24,7 @@ import {
   type CandidateRound,
   type KeeperRound,
 } from './round.ts';
+import { hasMissedMinCopies } from './shared-settings.ts';
 import { latestTimeline } from './wal.ts';
 
 /** Without a quorum, the next numbers are left to the other sites, which may promote their copies without knowing of this one. */
@@ -33,7 +34,7 @@ export function becomePrimary(round: CandidateRound, ring: RingRecord, data: Dat
   const [{ memory, server }, { promotion }] = [round, round.state];
   round.isEager = true;
   hurryReplay(round);
-  if (memory.running.main !== undefined) return;
+  if (memory.running.main !== undefined || hasMissedMinCopies(round)) return;
   if (ring.isWaived) memory.isUnproven = false;
   const isDirect = server === null && mayResume(ring, data, promotion);
   if (!isDirect && !(isStandbyAlone(round, data) && hasReplayedAll(round))) return;

@@ -1,7 +1,8 @@
 /** Brings a change of settings to the sites that were down during it. The keepers pass on the newest value of each setting. */
 import type { SharedSettings } from '../documents/notes.ts';
 import { ASSUMED_COPIES, MIN_COPIES } from './options.ts';
-import { begin, type KeeperRound } from './round.ts';
+import { begin, isCandidate, type KeeperRound } from './round.ts';
+import { floorCopiesOf, minCopiesOf } from './slow-standbys.ts';
 
 /** The entries of `others` that are newer than those of `own`. The value decides between two changes of the same moment. */
 export function newerSettings(
@@ -32,13 +33,26 @@ export function takeSharedSettings(round: KeeperRound): void {
       code: 'keeper-failing',
       message: `the record of min-copies in PGDATA.geobooth was damaged, so the keeper assumes ${ASSUMED_COPIES.value}; to set it again, run there: geo postgres config ${round.setup.ticket} min-copies=${ASSUMED_COPIES.value}`,
     });
-  const settings = newerSettings(
-    data.settings?.known ?? {},
-    ring.others.map(({ note }) => note?.settings ?? {}),
-  );
+  const known = data.settings?.known ?? {};
+  const settings = newerSettings(known, [
+    hasMissedMinCopies(round) ? minCopiesOfFloor(round, known) : {},
+    ...ring.others.map(({ note }) => note?.settings ?? {}),
+  ]);
   if (Object.keys(settings).length > 0) begin(round, { kind: 'take-settings', settings });
   else restartIfMissed(round);
 }
+
+/** A forced grant may promote a site that was down when the minimum was raised, and has met no other keeper since. */
+export const hasMissedMinCopies = (round: KeeperRound): boolean =>
+  isCandidate(round) && round.ring?.isWaived === true && floorCopiesOf(round) > minCopiesOf(round);
+
+/** It is only just newer than the entry of this site, so that the real change replaces it, and so does any later one. */
+const minCopiesOfFloor = (round: KeeperRound, known: SharedSettings): SharedSettings => ({
+  [MIN_COPIES]: {
+    value: String(floorCopiesOf(round)),
+    version: (known[MIN_COPIES]?.version ?? 0) + 1,
+  },
+});
 
 /** A standby has missed the restart too if the primary already runs with a value that it has just taken. */
 function restartIfMissed({ memory, ring, intent, inspection, nowMs }: KeeperRound): void {

@@ -16,6 +16,12 @@ export const minCopiesOf = ({ data }: Pick<KeeperFacts, 'data'>): number =>
 export const knowsMinCopies = (facts: KeeperFacts, { note }: Site): boolean =>
   (note?.minCopies ?? 1) >= minCopiesOf(facts);
 
+export const floorCopiesOf = ({ ring }: KeeperFacts): number => ring?.floor?.minCopies ?? 1;
+
+/** A site that has missed the value would learn it from the ring. */
+export const isMinCopiesInFloor = (facts: KeeperFacts): boolean =>
+  facts.ring?.takesFloor === false || floorCopiesOf(facts) >= minCopiesOf(facts);
+
 /** Backends learn only from the checkpointer that the setting is no longer empty. Call it once in each step. */
 export function watchEnforcement(round: PrimaryRound): void {
   const { state, server } = round;

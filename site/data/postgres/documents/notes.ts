@@ -123,7 +123,7 @@ export const KeeperNote = Type.Object({
   settings: Type.Optional(SharedSettings),
   /** The `min-copies` that it has stored, and would enforce; absent: its data is unusable, or its release is older than 0.14.0. */
   minCopies: Type.Optional(Type.Integer()),
-  /** Its primary may still acknowledge commits alone. */
+  /** Its primary may still acknowledge commits alone, or has not told the ring of the minimum yet. */
   isMinCopiesPending: Type.Optional(Type.Boolean()),
   hasFullVolume: Type.Optional(Type.Boolean()),
   /** As it is on its disk; absent: its release knows no poolers. */

@@ -184,7 +184,7 @@ describe('with `min-copies: 2`', () => {
     const early = see(sites, { seconds: 15, data, session: { isEnforced: false } });
     expect([early.note.isMinCopiesPending, early.report.outage]).toEqual([true, undefined]);
     expect(early.report.warnings).toMatchObject([{ code: 'keeper-failing' }]);
-    const late = see(sites, { data });
+    const late = see(sites, { data, floor: { minCopies: 2 } });
     expect([late.note.isMinCopiesPending, late.report.outage]).toEqual([
       undefined,
       expect.any(String),

@@ -19,6 +19,9 @@ test('a stored floor keeps its format', () => {
   const text =
     '01ffffffffffffffff0000000300000000000001000016b374d848000000000000020000000000000300000000000004';
   expect([floorText(floor), floorOf(text), isFloorValue(text)]).toEqual([text, floor, true]);
+  const [strict, strictText] = [{ ...floor, minCopies: 2 }, `82${text.slice(2)}`];
+  expect([floorText(strict), floorOf(strictText)]).toEqual([strictText, strict]);
+  expect(floorText({ ...strict, minCopies: 1 })).toBe(text);
 });
 
 test('the segment with a fork belongs to the later timeline', () => {

@@ -190,3 +190,36 @@ test('a keeper says that it assumes the minimum, and takes that of another site'
   expect(step.warnings).toEqual(['keeper-failing']);
   expect(step.actions).toContainEqual({ kind: 'take-settings', settings });
 });
+
+test('a primary reports a new minimum as pending until the floor has it', () => {
+  const see = keeperWith('primary');
+  const raised = see({ data: { minCopies: 2 } });
+  expect([raised.done, raised.floor?.minCopies]).toEqual([['floor'], 2]);
+  expect(raised.note.isMinCopiesPending).toBe(true);
+  const stored = see({ data: { minCopies: 2 }, floor: { minCopies: 2 } });
+  expect(stored.note.isMinCopiesPending).toBeUndefined();
+  const lifted = see({ floor: { minCopies: 2 } });
+  expect([lifted.done, lifted.floor?.system, lifted.floor?.minCopies]).toEqual([
+    [],
+    '7',
+    undefined,
+  ]);
+});
+
+test('a forced grant promotes no site before it has stored the minimum of the floor', () => {
+  const known = { [MIN_COPIES]: { value: '1', version: 5 } };
+  const scene = {
+    floor: { minCopies: 2 },
+    ring: { isWaived: true },
+    other: { isPresent: false, isNoteExpected: false, note: null },
+    data: { settings: { known, offered: known } },
+  };
+  const see = keeperWith('promote');
+  const failed = see({ ...scene, results: { 'take-settings': { failure: 'no' } } }, 10);
+  expect(failed.actions).toEqual([
+    { kind: 'take-settings', settings: { [MIN_COPIES]: { value: '2', version: 6 } } },
+  ]);
+  expect(see({ ...scene, data: { minCopies: 2 } }, 10).done).toContain('promote');
+  const usual = keeperWith('promote')({ ...scene, ring: {} }, 10);
+  expect(usual.done).not.toContain('take-settings');
+});
