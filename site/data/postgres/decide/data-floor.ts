@@ -80,6 +80,6 @@ export function floorToContinue(wal: Wal, floor: DataFloor | null, isWaived: boo
     archivedLsn: below(floor.archivedLsn),
     resumedLsn: below(floor.resumedLsn),
     doubtedLsn: 0,
-    minCopies: floor.minCopies,
+    minCopies: floor.minCopies ?? 1,
   };
 }

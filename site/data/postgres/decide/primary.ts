@@ -89,17 +89,19 @@ function applyWaiting(round: PrimaryRound, { written }: Data, isNew: boolean): v
 const commonLsn = (round: PrimaryRound, sites: readonly Site[], { wal }: Data): number =>
   Math.min(wal.end, ...sites.map(({ address }) => standbyAt(round, address).lsn ?? 0));
 
+/** The end of a whole record at or before that position; 0: none is known. */
+function recordEndUpTo({ state, server }: PrimaryRound, lsn: number): number {
+  const [latest, noted] = [server?.session?.recordLsn ?? 0, state.recordLsn];
+  if (noted <= lsn) state.recordLsn = latest;
+  return lsn % PAGE_BYTES === 0 ? ([latest, noted].find((one) => one <= lsn) ?? 0) : lsn;
+}
+
 function raiseFloor(round: PrimaryRound, ring: RingRecord, data: Data): void {
-  const { state, server, nowMs } = round;
+  const { state, nowMs } = round;
   if (!ring.takesFloor || nowMs < state.raiseAtMs) return;
   const before = floorToContinue(data.wal, ring.floor, ring.isWaived);
   const common = commonLsn(round, countedSites(round, ring), data);
-  const recordLsn = server?.session?.recordLsn ?? 0;
-  const lsn =
-    common % PAGE_BYTES === 0
-      ? ([recordLsn, state.recordLsn].find((one) => one <= common) ?? 0)
-      : common;
-  if (state.recordLsn <= common) state.recordLsn = recordLsn;
+  const lsn = recordEndUpTo(round, common);
   const haveAllFollowed = common > 0 && ring.others.every(({ isBehind }) => !isBehind);
   const value = floorText({
     ...before,

@@ -1,7 +1,7 @@
 /** Reads from the catalogs what the server and each of its databases need from the host. */
+import { md5 } from '@noble/hashes/legacy.js';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { md5 } from '../../../../core/base/md5.ts';
 import type { SortOrder } from '../documents/host.ts';
 import { connectLocally, rowOf, sqlStateOf, using } from '../server/connection.ts';
 import type { SqlConnection } from '../server/connection.ts';
@@ -90,7 +90,9 @@ const DEFAULT_COLLATION = 100;
 const asHex = (value: string): string =>
   `encode(convert_to(${value}, getdatabaseencoding()), 'hex')`;
 const checksumOf = (hex: string, digits: number): string =>
-  md5(Buffer.from(hex, 'hex')).slice(0, digits);
+  Buffer.from(md5(Buffer.from(hex, 'hex')))
+    .toString('hex')
+    .slice(0, digits);
 
 /** Any role may create temporary objects, and none of them outlives a failover. */
 const isLasting = (catalog: string, oid: string): string =>
