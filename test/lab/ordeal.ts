@@ -95,8 +95,10 @@ export function playOrdeal<S extends Stage>(ordeal: Ordeal<S>): void {
       onTestFailed(() => {
         hasFailed = true;
         const names = order.slice(0, index + 1).join(';');
-        const seed = process.env['GEOBOOTH_SEED'] ?? '';
-        console.log(`To repeat it: GEOBOOTH_SEED=${seed} GEOBOOTH_FAULTS="${names}"`);
+        const seed = process.env['GEOBOOTH_SEED'];
+        console.log(
+          `To repeat it: ${seed ? `GEOBOOTH_SEED=${seed} ` : ''}GEOBOOTH_FAULTS="${names}"`,
+        );
       });
       console.log(title);
       const sinceMs = Date.now();

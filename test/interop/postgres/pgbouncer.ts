@@ -52,11 +52,10 @@ export async function startPgBouncer(
   await waitUntil('PgBouncer', () => atConsole(hosts, host, 'show version'), PATIENCE);
 }
 
+const CONSOLE = 'runuser -u postgres -- psql -XAx -p 6432 -U pgbouncer pgbouncer';
+
 export const atConsole = (hosts: DatabaseHosts, host: Name, command: string): Promise<string> =>
-  hosts.say(
-    host,
-    `cd /; runuser -u postgres -- psql -XAx -p 6432 -U pgbouncer pgbouncer -c '${command}'`,
-  );
+  hosts.say(host, `cd /; ${CONSOLE} -c '${command}'`);
 
 /** Registers the PgBouncer on the host of that site. */
 export const addPooler = (hosts: DatabaseHosts, site: Name): Promise<string> =>
@@ -65,10 +64,17 @@ export const addPooler = (hosts: DatabaseHosts, site: Name): Promise<string> =>
     `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
   );
 
-export const untilPaused = (hosts: DatabaseHosts, host: Name, isPaused: boolean) =>
+/** A pause lasts for a few seconds, in which a busy host may start no program. One connection therefore watches for it. */
+export const untilPaused = (hosts: DatabaseHosts, host: Name) =>
+  hosts.say(
+    host,
+    `cd /; grep -qm1 'paused|1' <(echo 'show databases \\watch 0.1' | timeout ${String(PATIENCE.timeoutMs / 1000)} ${CONSOLE} 2>/dev/null)`,
+  );
+
+export const untilResumed = (hosts: DatabaseHosts, host: Name) =>
   waitUntil(
-    `paused to be ${String(isPaused)} at ${host}`,
-    async () => (await atConsole(hosts, host, 'show databases')).includes('paused|1') === isPaused,
+    `the end of the pause at ${host}`,
+    async () => !(await atConsole(hosts, host, 'show databases')).includes('paused|1'),
     PATIENCE,
   );
 

@@ -21,6 +21,7 @@ import {
   POOLER_PASSWORD,
   startPgBouncer,
   untilPaused,
+  untilResumed,
 } from './pgbouncer.ts';
 import { typeLines } from './stage.ts';
 import { setUpForPoolers, startLoad, untilProtected } from './under-load.ts';
@@ -109,10 +110,10 @@ describeWith([...needsWithDisks, 'clients', 'pgbouncer'], 'a database behind poo
     await untilProtected(hosts, one);
     await beginLongTransaction(hosts, 'client', primary);
     await hosts.say(one, `geo move db ${two} >/dev/null 2>&1 &`);
-    await untilPaused(hosts, 'client', true);
+    await untilPaused(hosts, 'client');
     await Promise.all([hosts.cutPower(one), hosts.cutPower('arbitrator-node')]);
-    await untilPaused(hosts, 'client', false);
-    await untilPaused(hosts, two, false);
+    await untilResumed(hosts, 'client');
+    await untilResumed(hosts, two);
     await hosts.restorePower('arbitrator-node');
     primary = two;
     expect(await noticed(() => Promise.resolve(), two)).toMatchObject({ lost: 0 });

@@ -40,6 +40,8 @@ import {
 
 const BITS_PER_SECOND = 10_000_000;
 const WAIT_MS_MAX = 15_000;
+/** It only ends a setup that hangs. Three of these rings that are built at once on two cores can need ten minutes. */
+const SETUP_MS = 1_200_000;
 
 /** 32 MB of WAL at 2 MB/s, from whichever server is the primary. It fills no table, so a rewind stays short. */
 const BULK_LOAD = `for round in $(seq 8); do
@@ -112,7 +114,7 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
     await lab.hosts.startWriter(servers);
     await lab.hosts.ledger.nextCommit();
     watch = watchStatus(untrueCheckMs, 1000);
-  });
+  }, SETUP_MS);
   afterAll(async () => {
     await watch.stop();
     await lab.dispose();

@@ -108,7 +108,7 @@ const killKeepersInPause: Step<PooledStage> = async (stage) => {
   const { lab, holder: primary, standby: target } = stage;
   const endTransaction = await beginLongTransaction(lab, target, primary);
   const moving = lab.run(primary, `geo move db ${target}`);
-  await untilPaused(lab, target, true);
+  await untilPaused(lab, target);
   await killedKeeper(sites)(stage);
   await commitThroughEach(sites)(stage);
   await endTransaction();
