@@ -70,7 +70,7 @@ const untilDecided: DatabaseStep = async (stage) => {
   await waitUntil('a takeover, or a status that rules it out', isDecided, PATIENCE);
 };
 
-/** With `min-copies: 2`, a primary without standbys says so, stays, and acknowledges nothing. */
+/** With `min-copies: 2`, a primary without standbys says so, and acknowledges nothing. The repair comes before the ticket would move. */
 const untilHeld: DatabaseStep = async ({ lab, holder: primary, ledger }) => {
   const sinceMs = Date.now();
   await untilTicket(lab, primary, ({ verdict }) => /DOWN.*min-copies/.test(verdict?.text ?? ''));
