@@ -5,16 +5,19 @@ import type { SiteTicketReport } from '../report/member-report.ts';
 import { isNeeded, isUp } from '../report/resource-report.ts';
 import type { MoveFacts, MoveOrder, Side } from './model.ts';
 
-/** The keepers that have to prepare, by the address of their site. A service that is down has nothing to gain from waiting. */
+/**
+ * The keepers that have to prepare, by the address of their site. A service that is down has nothing to gain from waiting, unless it
+ * is starting: no cluster interrupts that.
+ */
 export function preparingKeepers(
   order: MoveOrder,
   facts: Pick<MoveFacts, Side>,
 ): readonly (readonly [string, KeeperSummary])[] {
   const { from } = facts;
-  const isServing =
-    from.kind === 'report' &&
-    from.ticket.resources.filter(isNeeded).every((one) => isUp(one) || one.isSwitchedOff === true);
-  if (order.isForced || order.purpose === 'move-on-failure' || !isServing) return [];
+  if (order.isForced || order.purpose === 'move-on-failure' || from.kind !== 'report') return [];
+  const needed = from.ticket.resources.filter(isNeeded);
+  const isDown = needed.some((one) => !isUp(one) && one.isSwitchedOff !== true);
+  if (isDown && needed.every(({ state }) => state !== 'starting')) return [];
   return (['from', 'to'] as const).flatMap((side) => {
     const seen = facts[side];
     return seen.kind === 'report' && seen.ticket.keeper !== undefined

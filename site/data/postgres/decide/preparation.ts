@@ -17,6 +17,7 @@ import {
   isPrimary,
   NEAR_BYTES,
   replayLagOf,
+  TEXT_MAX,
   timeLeftText,
   type KeeperRound,
   type PrimaryRound,
@@ -37,24 +38,32 @@ export function prepareMove(round: KeeperRound): KeeperSummary['preparation'] {
   const { move } = ring;
   const isHome = move.from === ring.self.address;
   const partner = ring.others.find(({ address }) => address === (isHome ? move.to : move.from));
-  const isPossible =
-    partner !== undefined &&
-    server?.role === (isHome ? 'primary' : 'standby') &&
-    server.login?.kind !== 'refused';
-  const progress = !isPossible
-    ? done
-    : isPrimary(round)
-      ? prepareHome(round, move, partner)
-      : prepareTarget(round, move, partner);
+  const progress =
+    partner === undefined || server?.login?.kind === 'refused'
+      ? done
+      : !isHome
+        ? prepareTarget(round, move, partner)
+        : isPrimary(round) && round.intent !== 'stopped'
+          ? prepareHome(round, move, partner)
+          : withoutPrimary(round, partner);
   const { why } = memory.failures.checkpoint ?? {};
-  return {
-    move: move.id,
-    ...progress,
-    ...(progress.state === 'busy' && why !== undefined
-      ? { text: `cannot write a checkpoint: ${why}` }
-      : {}),
-  };
+  const isBlocked = progress.state === 'busy' && why !== undefined;
+  const text = isBlocked ? `cannot write a checkpoint: ${why}` : progress.text;
+  return { move: move.id, state: progress.state, text: text.slice(0, TEXT_MAX) };
 }
+
+/** Without a primary, the target would have to fetch what it lacks while the database is down. */
+function withoutPrimary({ intent, data, server }: KeeperRound, { address, note }: Site): Progress {
+  if (intent === 'promote') return busy('promotes its database');
+  // A standby shows its WAL only when it has noticed that the primary is gone.
+  if (note?.isStreaming === true && server === null)
+    return busy(`waits for ${address} to report its WAL`);
+  const bytes = note?.wal && 'wal' in data ? data.wal.end - note.wal.end : 0;
+  const text = `has no primary, and ${address} lacks ${sizeText(bytes)} of its WAL; let the database start before the move`;
+  return bytes > NEAR_BYTES ? { state: 'failed', text } : done;
+}
+
+const lastCheckpointOf = (move: string): string => `${move} again`;
 
 function prepareHome(round: PrimaryRound, { id }: ComingMove, target: Site): Progress {
   const { inspection, warnings } = round;
@@ -87,7 +96,7 @@ function goalOf(round: PrimaryRound, move: string): NonNullable<PrimaryState['go
 /** The shutdown would wait for the target, and the first commits there for any other site that lags. `replication.ts` marks those. */
 function lastStage(round: PrimaryRound, id: string, sentLsn: number): Progress {
   const { ring, data, memory, nowMs } = round;
-  const purpose = `${id} again`;
+  const purpose = lastCheckpointOf(id);
   if (ring !== null && 'wal' in data && !memory.checkpoints.includes(purpose))
     for (const site of countedSites(round, ring)) {
       const [sender] = sendersOf(round, site, latestTimeline(data.wal).timeline);
@@ -110,11 +119,16 @@ export interface AwaitedSenders {
 /** A standby that has every acknowledged commit needs the rest of the WAL only to spare this site a rewind. */
 export const SPARE_REWIND_MS = 5000;
 
-/** Once clients are stopped, only the copy that continues may hold them up. null: unknown. */
+/**
+ * Once clients are stopped, only the copy that continues may hold them up. That is the target of a move only if the move is prepared,
+ * because an earlier shutdown has another cause. null: unknown.
+ */
 export function sendersForShutdown(round: KeeperRound): AwaitedSenders | null {
-  const { ring, data, server } = round;
+  const { ring, data, server, memory } = round;
   if (!isPrimary(round) || ring === null || 'fault' in data || !server?.session) return null;
-  const target = ring.others.filter(({ address }) => address === ring.move?.to);
+  const { move } = ring;
+  const isPrepared = move !== null && memory.checkpoints.includes(lastCheckpointOf(move.id));
+  const target = ring.others.filter(({ address }) => isPrepared && address === move.to);
   const sites = target.length > 0 ? target : currentSites(round, ring);
   const sendersAt = (some: readonly Site[]): readonly WalSender[] =>
     some.flatMap((site) => sendersOf(round, site, latestTimeline(data.wal).timeline));
@@ -126,11 +140,12 @@ export function sendersForShutdown(round: KeeperRound): AwaitedSenders | null {
 }
 
 function prepareTarget(round: KeeperRound, { id }: ComingMove, { note }: Site): Progress {
+  if (round.server?.role !== 'standby' || round.intent === 'stopped') return done;
   hurryReplay(round);
   const lagBytes = replayLagOf(round);
   if (lagBytes === null || lagBytes > NEAR_BYTES || round.server?.session?.isReplayHeld === true)
     return busy('replays its WAL');
-  if (note !== null && note.checkpointFor !== id)
+  if (note?.role === 'primary' && note.checkpointFor !== id)
     return busy('waits for the checkpoint of the primary');
   // The primary pauses its clients after this checkpoint, so the check comes first.
   return (

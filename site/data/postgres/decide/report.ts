@@ -4,10 +4,9 @@ import { databaseFactsOf, knownReplicas, lagAndLossOf, takeoverMsOf } from './de
 import type { Outage } from './outage.ts';
 import { pendingClients } from './poolers.ts';
 import { prepareMove } from './preparation.ts';
-import { isFollower, type KeeperFinding, type KeeperRound } from './round.ts';
+import { isFollower, TEXT_MAX, type KeeperFinding, type KeeperRound } from './round.ts';
 import { servesReads } from './standby.ts';
 
-const TEXT_MAX = 900;
 export const bounded = (findings: readonly KeeperFinding[]): KeeperFinding[] =>
   findings.slice(0, 12).map((one) => ({ ...one, message: one.message.slice(0, TEXT_MAX) }));
 
@@ -55,9 +54,7 @@ export function reportOf(
       ...(verdict.isFinal && { wouldDecline: true }),
       ...pendingClients(round),
       ...(refusal === null ? {} : { declines: true }),
-      ...(preparation === undefined
-        ? {}
-        : { preparation: { ...preparation, text: preparation.text.slice(0, TEXT_MAX) } }),
+      ...(preparation && { preparation }),
     },
     ...(outage === null ? {} : { outage: outage.slice(0, TEXT_MAX) }),
     ...faultTimeOf(round, stall),

@@ -43,6 +43,9 @@ export type CandidateRound = KeeperRound<CandidateState>;
 export type HolderRound = KeeperRound<PrimaryState | CandidateState>;
 export type FollowerRound = KeeperRound<StandbyState | CandidateState>;
 
+/** The daemon refuses a report with a much longer text. */
+export const TEXT_MAX = 900;
+
 export const isPrimary = (round: KeeperRound): round is PrimaryRound =>
   round.state.role === 'primary';
 export const isCandidate = (round: KeeperRound): round is CandidateRound =>

@@ -5,20 +5,24 @@
 import type { KeeperNote } from '../documents/notes.ts';
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import { noteOf } from './describe.ts';
+import { prepareMove } from './preparation.ts';
 import type { KeeperRound } from './round.ts';
 
-export const stoppedReport = ({ setup, ring }: KeeperRound): KeeperReport => ({
-  resource: setup.resource,
-  summary: {
-    database: { role: 'stopped' },
-    takeoverMs: 0,
-    isResourceStopped: true,
-    ...(ring?.move && { preparation: { move: ring.move.id, state: 'done', text: '' } }),
-  },
-  obstacles: [],
-  warnings: [],
-  replicas: [],
-});
+export function stoppedReport(round: KeeperRound): KeeperReport {
+  const preparation = prepareMove(round);
+  return {
+    resource: round.setup.resource,
+    summary: {
+      database: { role: 'stopped' },
+      takeoverMs: 0,
+      isResourceStopped: true,
+      ...(preparation && { preparation }),
+    },
+    obstacles: [],
+    warnings: [],
+    replicas: [],
+  };
+}
 
 /** A server that runs is someone else's, as during a restore, so the other sites must not rely on it. */
 export const stoppedNote = (round: KeeperRound): KeeperNote => ({

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
 import type { MoveOrder } from '../../../../core/ring/move/model.ts';
 import { CLIENTS_MS } from '../../../../core/ring/move/await-clients.ts';
-import { lossesOfMove } from '../../../../core/ring/move/preparation.ts';
+import { lossesOfMove, preparingKeepers } from '../../../../core/ring/move/preparation.ts';
 import { order, PlayedRing } from './played-ring.ts';
 import { newMove, stepMove } from '../../../../core/ring/move/step.ts';
 
@@ -44,6 +44,16 @@ test.each<[Preparation, Partial<MoveOrder>]>([
   [undefined, { purpose: 'move-on-failure' }],
 ])('a move succeeds with the preparation %j and the order %j', (preparation, part) => {
   expect(ringWith(preparation, part).state.stage).toMatchObject({ outcome: 'succeeded' });
+});
+
+test.each([
+  ['starting', 1],
+  ['failed', 0],
+  ['stopped', 0],
+] as const)('a service that is %s at home has %i keepers prepare', (state, count) => {
+  const ticket = { resources: [{ id: 'db', state, reason: '' }], keeper: { takeoverMs: 0 } };
+  const facts = { from: { kind: 'report', ticket }, to: { kind: 'silent' } };
+  expect(preparingKeepers(order, facts)).toHaveLength(count);
 });
 
 /** The keeper at the target reports pending clients for so long after the start. */

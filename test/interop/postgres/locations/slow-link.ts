@@ -70,14 +70,13 @@ const untilDecided: DatabaseStep = async (stage) => {
   await waitUntil('a takeover, or a status that rules it out', isDecided, PATIENCE);
 };
 
-/** With `min-copies: 2`, a primary without standbys says so, and acknowledges nothing. The repair comes before the ticket would move. */
-const untilHeld: DatabaseStep = async ({ lab, holder: primary, ledger }) => {
-  const sinceMs = Date.now();
+/** With `min-copies: 2`, a primary without standbys says so, and acknowledges nothing. The other sites then take over. */
+const untilHeld: DatabaseStep = async (stage) => {
+  const [{ lab, holder: primary, ledger }, sinceMs] = [stage, Date.now()];
   await untilTicket(lab, primary, ({ verdict }) => /DOWN.*min-copies/.test(verdict?.text ?? ''));
-  const hasTimedOut = () =>
-    ledger.writes().some(({ kind, endMs }) => kind === 'error' && endMs > sinceMs + WAIT_MS_MAX);
-  await waitUntil('a commit that gives up', hasTimedOut, PATIENCE);
-  expect(commitsIn(ledger.writes()).filter(({ startMs }) => startMs > sinceMs)).toEqual([]);
+  await commitAt(standbys)(stage);
+  const own = commitsIn(ledger.writes()).filter(({ address }) => address === addresses[primary]);
+  expect(own.filter(({ startMs }) => startMs > sinceMs)).toEqual([]);
 };
 
 const during = (endsAt: Role<DatabaseStage>, ...steps: DatabaseStep[]): Trial<DatabaseStage> => ({
@@ -150,7 +149,7 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
   };
 
   const untilHealthy = (primary: Name) => lab.untilHealthy(primary, replication);
-  const alone = minCopies > 1 ? untilHeld : commitAt(holder);
+  const noReplication = cut<DatabaseStage>(holder, standbys, 'tcp sport 5432');
   return {
     subject: () => ({ ...databaseOn(lab.hosts, { sites: servers, untilHealthy }), lost }),
     faults: {
@@ -166,7 +165,10 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
         cut(location, distant),
         commitAt(holder),
       ),
-      'all replication breaks': during(holder, cut(holder, standbys, 'tcp sport 5432'), alone),
+      'all replication breaks':
+        minCopies > 1
+          ? during(standbys, noReplication, untilHeld)
+          : during(holder, noReplication, commitAt(holder)),
       'its location loses its power': ofLocation(powerCut(location)),
       'it moves to its neighbour': during(neighbour, move(neighbour)),
       'it moves to the other location': during(distant, moveAway),

@@ -261,6 +261,12 @@ describe('a move', () => {
     });
   });
 
+  test('that is not prepared does not prolong a shutdown', () => {
+    const see = underLoad(nearby);
+    see({ C: 20 }, 30);
+    expect(see({ C: 20 }, 3, to('C')).awaitedSenders).toEqual({ pids: [2], limitMs: 5000 });
+  });
+
   test('does not stop the clients before the standbys have the WAL of its checkpoint', () => {
     const see = nearbyKeeper('primary', nearby);
     see();

@@ -196,3 +196,8 @@ test.each<KeeperScene>([
 ])('a promotion waits for the replay with %j', (scene) => {
   expect(promoted(scene, 30)).toMatchObject({ done: [], memory: { failure: null } });
 });
+
+test('a move waits for a promotion that is under way', () => {
+  const { report } = promoted({ ring: { move: { id: 'm', from: 'A', to: 'B' } } });
+  expect(report.summary.preparation?.state).toBe('busy');
+});

@@ -171,6 +171,14 @@ test('a held replay counts for a failover, and is ended only for a move', () => 
   });
 });
 
+test.each([
+  ['primary', 'busy'],
+  ['stopped', 'done'],
+] as const)('the target of a move waits for a checkpoint only of a primary: %s', (role, state) => {
+  const { report } = standby({ note: { role }, ring: { move: { id: 'm', from: 'B', to: 'A' } } });
+  expect(report.summary.preparation?.state).toBe(state);
+});
+
 test('a standby restarts only when commits no longer wait for it', () => {
   const [see, facts] = [
     keeperWith('standby'),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { END, keeperWith } from './keeper-bench.ts';
+import { END, keeperWith, walUntil } from './keeper-bench.ts';
 
 const stopped = { facts: { intent: 'stopped', server: null } } as const;
 
@@ -22,4 +22,15 @@ test('it refuses a restart', () => {
   const order = { id: '1', after: 'a', task: { kind: 'restart' } } as const;
   const { done, note } = keeperWith('standby')({ facts: { ...stopped.facts, order } });
   expect([done, note.reply?.failure]).toEqual([[], expect.stringContaining('stopped')]);
+});
+
+const fromHere = { move: { id: 'm', from: 'A', to: 'B' } };
+
+test.each([
+  ['has not noticed the stop', { isStreaming: true }, 'busy'],
+  ['lacks a little WAL', { isStreaming: false, wal: walUntil(END - 8) }, 'done'],
+  ['lacks much WAL', { isStreaming: false, wal: walUntil(END - (17 << 20)) }, 'failed'],
+])('it prepares a move according to a target that %s', (_, note, state) => {
+  const { report } = keeperWith('promote')({ ...stopped, ring: fromHere, note });
+  expect(report.summary.preparation?.state).toBe(state);
 });
