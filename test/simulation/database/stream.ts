@@ -1,5 +1,5 @@
 /** The WAL of the model: clients write it, links carry it at their rate, standbys confirm it, and a shutdown waits for it. */
-import { FETCHING_NAME } from '../../../site/data/postgres/decide/wal-transfer.ts';
+import { FETCHING_NAME } from '../../../site/data/postgres/decide/names.ts';
 import { chance } from '../../../site/simulation/engine/streams.ts';
 import {
   hasRecord,

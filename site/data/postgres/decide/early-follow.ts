@@ -7,7 +7,7 @@
  */
 import type { KeeperNote } from '../documents/notes.ts';
 import type { Data } from './facts.ts';
-import { standbyName } from './names.ts';
+import { FETCHING_NAME, standbyName } from './names.ts';
 import type { RingRecord } from './ring-record.ts';
 import { begin, isCandidate, replayLagOf, type KeeperRound } from './round.ts';
 import { includes, latestTimeline } from './wal.ts';
@@ -36,7 +36,8 @@ function isWaitingTarget(round: KeeperRound): boolean {
 export function isAheadOfMove(round: KeeperRound, ring: RingRecord, data: Data): boolean {
   if (!isWaitingTarget(round)) return followTarget(round, ring, data);
   // Otherwise the target would connect to the former primary again, once that runs as a standby.
-  if (round.server?.following) begin(round, { kind: 'follow', following: null });
+  if (round.server?.following && round.server.following.name !== FETCHING_NAME)
+    begin(round, { kind: 'follow', following: null });
   return true;
 }
 

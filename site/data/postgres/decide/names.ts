@@ -28,3 +28,6 @@ export function isAwaitedIn(setting: string, name: string): boolean {
 
 /** For remedies. The usual ways, through systemd or pg_ctlcluster, are disabled. */
 export const RELOAD = 'run "SELECT pg_reload_conf()" there';
+
+/** A standby streams from another standby under this name (`wal-transfer.ts`). */
+export const FETCHING_NAME = 'geobooth_fetching';

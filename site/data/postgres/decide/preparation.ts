@@ -100,6 +100,8 @@ function lastStage(round: PrimaryRound, id: string, sentLsn: number): Progress {
   if (ring !== null && 'wal' in data && !memory.checkpoints.includes(purpose))
     for (const site of countedSites(round, ring)) {
       const [sender] = sendersOf(round, site, latestTimeline(data.wal).timeline);
+      if (sender === undefined && site.address === ring.move?.to)
+        return busy(`waits for the standby at ${site.address} to connect`);
       if (sender === undefined) continue;
       if (sender.flushLsn >= sentLsn && keepsUp(memory.history, sender.flushLsn, nowMs)) continue;
       const bytes = data.wal.end - sender.flushLsn;

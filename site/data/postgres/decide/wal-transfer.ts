@@ -4,9 +4,10 @@
  */
 import { sizeText } from '../../../../core/base/byte-size.ts';
 import type { KeeperNote, Wal, WalRequest } from '../documents/notes.ts';
-import type { Data } from './facts.ts';
+import type { Data, RunningServer } from './facts.ts';
 import { sitesWithLaterWal } from './judge-data.ts';
 import { unmarked } from './memory.ts';
+import { FETCHING_NAME } from './names.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import {
   begin,
@@ -34,7 +35,6 @@ const APPENDED_KEPT_MS = 10_000;
 const STREAMED_BYTES_MIN = 256 << 10;
 /** The other server may open at any time, so a part of every period is for another attempt to stream. */
 const STREAM_MS = { attempt: 4000, period: 10_000 } as const;
-export const FETCHING_NAME = 'geobooth_fetching';
 
 export interface WalSource {
   readonly site: Site;
@@ -109,7 +109,7 @@ export function fetchLaterWal(round: FollowerRound, { wal }: Data, source: WalSo
   if (server === null) return startStandby(round);
   // The copy is only as trustworthy as its source, which may itself have returned from a snapshot.
   memory.isUnproven = true;
-  if (isTryingToStream(round, wal, source) || server.isStreaming) return;
+  if (isTryingToStream(round, wal, source) || isStreamingFrom(server, source)) return;
   if (server.following !== null) return void begin(round, { kind: 'follow', following: null });
   const from = Math.max(wal.end, appendedLsn(round, source));
   if (from >= source.wal.end) return;
@@ -120,15 +120,22 @@ export function fetchLaterWal(round: FollowerRound, { wal }: Data, source: WalSo
     begin(round, { kind: 'append-wal', branches: source.wal.branches, chunk });
 }
 
+const hostOf = ({ note, address }: Site): string => note?.host ?? address;
+
+/** A stream from an earlier source stays open after that has sent all that it has. */
+const isStreamingFrom = ({ isStreaming, following }: RunningServer, { site }: WalSource): boolean =>
+  isStreaming && (following?.name !== FETCHING_NAME || following.host === hostOf(site));
+
 /** The notes are slow, so a larger amount is streamed if the server of the other site allows that. No commit waits for that name. */
-function isTryingToStream(round: FollowerRound, own: Wal, { site, wal }: WalSource): boolean {
-  const { note, address } = site;
-  const following = { host: note?.host ?? address, name: FETCHING_NAME };
-  const isWorthTrying = note?.role === 'standby' && wal.end - own.end > STREAMED_BYTES_MIN;
+function isTryingToStream(round: FollowerRound, own: Wal, source: WalSource): boolean {
+  const [{ server }, { site, wal }] = [round, source];
+  const following = { host: hostOf(site), name: FETCHING_NAME };
+  const isWorthTrying = site.note?.role === 'standby' && wal.end - own.end > STREAMED_BYTES_MIN;
   if (!isWorthTrying || lastedMs(round, 'fetching') % STREAM_MS.period >= STREAM_MS.attempt)
     return false;
-  const { host, name } = round.server?.following ?? {};
-  if (round.server?.isStreaming === false && (host !== following.host || name !== following.name))
+  const { host, name } = server?.following ?? {};
+  const isSet = host === following.host && name === following.name;
+  if (server !== null && !isStreamingFrom(server, source) && !isSet)
     begin(round, { kind: 'follow', following });
   return true;
 }

@@ -241,6 +241,16 @@ test('a move is prepared after the checkpoints of both sites, and when the archi
   expect(stateWith({ note })).toBe('done');
 });
 
+test('a move is not prepared before the standby of its target has connected', () => {
+  const { report } = runningPrimary({ data: { minCopies: 2 } })({
+    ring: { move: { id: 'm', from: 'A', to: 'B' } },
+    note: { checkpointFor: 'm' },
+    data: { minCopies: 2 },
+    session: { senders: [] },
+  });
+  expect(report.summary.preparation?.state).toBe('busy');
+});
+
 test('an order is carried out once', () => {
   const scene: KeeperScene = {
     facts: { order: { id: 'one', after: 'a', task: { kind: 'set', changes: {} } } },

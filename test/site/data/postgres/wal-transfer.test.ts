@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { FETCHING_NAME } from '../../../../site/data/postgres/decide/names.ts';
 import { END, FOR_B, type KeeperScene, keeperWith, walUntil } from './keeper-bench.ts';
 
 const alone = { isStreaming: false, following: null };
@@ -57,6 +58,29 @@ test('much WAL is streamed from a standby, and fetched through the notes between
   expect(see({ ...scene, server: { isStreaming: true } }, 60).actions).toEqual([]);
   expect(see(scene, 2).note.walRequest).toEqual(request);
   expect(see(scene, 7).actions[0]).toMatchObject({ following: { host: 'B' } });
+});
+
+const fetchingFrom = (host: string) => ({ host, name: FETCHING_NAME });
+
+test.each([
+  ['much', 2 ** 20, fetchingFrom('B')],
+  ['little', 200, null],
+])('a stream from an earlier source ends if another has %s more WAL', (_, bytes, following) => {
+  const { actions } = keeperWith('standby')({
+    note: { ...laterAtB, wal: walUntil(END + bytes) },
+    server: { isStreaming: true, following: fetchingFrom('C') },
+    ring: { holder: null },
+  });
+  expect(actions[0]).toEqual({ kind: 'follow', following });
+});
+
+test('the target of a move keeps its attempt to stream what it lacks', () => {
+  const scene = {
+    note: { ...laterAtB, wal: walUntil(END + 2 ** 20) },
+    server: { isStreaming: false, following: fetchingFrom('B') },
+    ring: { holder: null, move: { id: 'm', from: 'B', to: 'A' } },
+  };
+  expect(keeperWith('standby')(scene, 3).done).not.toContain('follow');
 });
 
 test('the WAL receiver is stopped before WAL is stored', () => {
