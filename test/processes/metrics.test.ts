@@ -126,6 +126,7 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
       version: '18.0',
       timeline: 2,
       replayLagBytes: 7,
+      commitWait: { ageMs: 1500, cause: 'the disk' },
       archiver: { state: 'idle', waitingFiles: 0 },
       pendingRestart: [],
       slots: [{ name: 'cdc', kind: 'logical', isActive: false, keptBytes: 9 }],
@@ -143,6 +144,10 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
       text: JSON.stringify({ ticket: TICKET, report }),
     });
     await until(holder, `database_slot_kept_bytes{ticket="t",site="${other}",slot="cdc"} 9`);
+    await until(
+      holder,
+      `database_commit_wait_seconds{ticket="t",site="${other}",cause="the disk"} 1.5`,
+    );
     const text = await textAt(holder);
     await set('geobooth:copy', `current ${other}`);
     return text;
