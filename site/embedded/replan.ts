@@ -1,5 +1,6 @@
 /** Makes a new plan when the state has changed, and starts the operations that can run now. */
 import { withFailuresCleared } from '../../core/cluster/cib/fail-count.ts';
+import type { HistoryEntry } from '../../core/cluster/cib/model.ts';
 import { historyOf, nodeStateOf } from '../../core/cluster/cib/query.ts';
 import { withoutLastFailure, withoutOperation } from '../../core/cluster/cib/patch-history.ts';
 import { withAllStopping } from '../../core/cluster/scheduler/cluster/settings.ts';
@@ -94,10 +95,10 @@ function runAction(turn: Turn, action: Action, member: Member): void {
     turn.state = { ...turn.state, recurring: withoutMonitors(turn.state.recurring, resource) };
     announceChange(turn, { kind: 'resource', resource, from: 'started', to: 'stopping', reason });
   }
-  if (operation === 'start') {
-    rememberStartedAs(turn, member);
+  // New parameters do not restart a demoted resource, so a promotion can have other ones than the start.
+  if (operation === 'start' || operation === 'promote') rememberStartedAs(turn, member);
+  if (operation === 'start')
     announceChange(turn, { kind: 'resource', resource, from: 'stopped', to: 'starting', reason });
-  }
   launch(turn, member, askedFor(action), action);
 }
 
@@ -188,7 +189,10 @@ function forgetFailures(turn: Turn, resources: readonly string[]): void {
   const at = { node, state: nodeStateOf(cib, node.name) };
   const forgotten = resources.reduce(
     (document, resource) =>
-      withFailuresCleared(withoutLastFailure(document, node, resource), at, resource),
+      banningMonitors(turn.state, resource).reduce(
+        (now, monitor) => withoutOperation(now, node, resource, monitor),
+        withFailuresCleared(withoutLastFailure(document, node, resource), at, resource),
+      ),
     turn.state.document,
   );
   const unproven = resources.filter((resource) => hasExpiredStop(turn, resource));
@@ -196,6 +200,13 @@ function forgetFailures(turn: Turn, resources: readonly string[]): void {
   for (const resource of resources) rereadResource(turn, resource);
   for (const resource of unproven) cleanUp(turn, resource);
 }
+
+/** A failed monitor has an entry of its own, which would keep the resource from starting after its parameters were corrected. */
+const banningMonitors = ({ cib, node }: EmbeddedState, resource: string): readonly HistoryEntry[] =>
+  (historyOf(cib, node.name, resource)?.operations ?? []).filter(
+    ({ intervalMs, returnCode }) =>
+      intervalMs > 0 && returnCode >= OCF.arguments && returnCode <= OCF.notConfigured,
+  );
 
 /**
  * The scheduler ignores a failed stop or demote after `failure-timeout`, so only a probe can show the state. Failures are

@@ -20,6 +20,8 @@ export interface AgentCall {
   readonly role?: string | null;
   /** Null when the resource is not in a clone. */
   readonly clone?: CloneCall | null;
+  /** False: the resource is unmanaged or in maintenance mode, so its agent must not restart it either. */
+  readonly isManaged?: boolean;
 }
 
 /**
@@ -53,6 +55,7 @@ function metaVariables(call: AgentCall): Record<string, string> {
     ...(call.intervalMs === 0 ? {} : { interval: String(Math.round(call.intervalMs)) }),
     timeout: String(Math.round(call.timeoutMs)),
     ...(call.role === undefined || call.role === null ? {} : { role: call.role }),
+    ...(call.isManaged === false ? { is_managed: 'false' } : {}),
     on_node: call.node,
     on_node_uuid: call.nodeId,
     ...(call.clone === undefined || call.clone === null ? {} : cloneVariables(call.clone)),

@@ -4,6 +4,7 @@ import type { Cib } from '../cib/model.ts';
 import { type Member, parametersOfMember } from '../scheduler/host-primitives.ts';
 import { cloneSettings } from '../scheduler/cluster/clone-settings.ts';
 import type { Notice } from '../scheduler/notification.ts';
+import { whyUnmanaged } from '../scheduler/ticket-loss/cannot-stop.ts';
 import { asksForKill } from '../scheduler/ticket-loss/killable.ts';
 import { ownsProcesses } from '../scheduler/ticket-loss/owned-processes.ts';
 import { agentEnvironment } from './agent-environment.ts';
@@ -48,6 +49,7 @@ export function operationFor(
       nodeId: node.id,
       role: configured?.role ?? null,
       clone: cloneCall(cib, member, request.notice ?? null),
+      isManaged: request.operation !== 'monitor' || whyUnmanaged(cib, member) === null,
     }),
   };
 }

@@ -209,7 +209,9 @@ export const stop: Action = async (resource, limitMs) => {
 
 /** The script of the agent answers most monitors itself. This one runs for a probe, and if the keeper has news or is gone. */
 export const monitor: Action = async (resource, limitMs) => {
-  await takeNewParameters(resource, limitMs);
+  // A probe also runs in maintenance mode, and beside the operations of the cluster, so it must stop nothing.
+  if (Number(process.env['OCF_RESKEY_CRM_meta_interval']) > 0)
+    await takeNewParameters(resource, limitMs);
   const phase = readRuntimeFile(resource, 'phase');
   const state = phase === null ? null : readKeeperState(resource);
   const why =
