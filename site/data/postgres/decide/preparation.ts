@@ -145,7 +145,7 @@ function prepareTarget(round: KeeperRound, { id }: ComingMove, { note }: Site): 
   if (round.server?.role !== 'standby' || round.intent === 'stopped') return done;
   hurryReplay(round);
   const lagBytes = replayLagOf(round);
-  if (lagBytes === null || lagBytes > NEAR_BYTES || round.server?.session?.isReplayHeld === true)
+  if (lagBytes === null || lagBytes > NEAR_BYTES || round.server.session?.isReplayHeld === true)
     return busy('replays its WAL');
   if (note?.role === 'primary' && note.checkpointFor !== id)
     return busy('waits for the checkpoint of the primary');
