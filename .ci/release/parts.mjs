@@ -21,6 +21,8 @@ const suites = {
   timing: 'alone',
   tuned: 'alone',
   machines: 'alone',
+  // Its daemons must restart within what is left of a lease, which can be less than 4 s.
+  rings: 'alone',
   postgres: 1.5,
   processes: 1.5,
   hosts: 1.5,
@@ -34,7 +36,6 @@ const suites = {
   pacemaker: 1,
   smoke: 1.5,
   chaos: 0.5,
-  rings: 0.7,
   witness: 0.3,
   interop: 0.7,
   soak: 0.8,
