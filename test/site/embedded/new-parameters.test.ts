@@ -45,13 +45,13 @@ test.each([2, 5, 6])(
 test.each([
   ['', undefined],
   [pair('is-managed', 'false'), 'false'],
-])('a monitor is told if its resource is unmanaged (%#)', (more, told) => {
+])('the environment of a monitor shows an unmanaged resource (%#)', (more, value) => {
   const host = demoted();
   give(host, { kind: 'configuration', foreign: document('/new', more) });
   host.hanging.add('monitor db');
   pass(host, 4000);
   const environments = [...host.pending.values()].map(({ environment }) => environment);
-  expect(environments.map((one) => one['OCF_RESKEY_CRM_meta_is_managed'])).toEqual([told]);
+  expect(environments.map((one) => one['OCF_RESKEY_CRM_meta_is_managed'])).toEqual([value]);
 });
 
 test('the guard stops a resource with the parameters of its promotion', () => {
