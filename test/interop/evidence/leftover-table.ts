@@ -91,6 +91,22 @@ const client = (addresses: readonly string[]): string => `while [ -e /run/asking
   sleep 0.1
 done`;
 
+/**
+ * A standby keeps probing and validating. Both run an agent that can have the server's name, and the server's program with the option
+ * -t or -V. A recurring monitor belongs to the stopped service, so it is a leftover. A name in brackets is a process that has already
+ * given up its memory, and runs no more code.
+ */
+const listLeftovers = (names: string): string =>
+  `pgrep -ar RSDT -x '${names}' | while read -r pid line; do
+  case "$line " in
+    *' -'[tV]' '* | '['*) ;;
+    */heartbeat/*' monitor ' | */heartbeat/*' validate-all ')
+      grep -qsz '^OCF_RESKEY_CRM_meta_interval=[1-9]' /proc/$pid/environ && echo "$pid $line" ;;
+    *) echo "$pid $line" ;;
+  esac
+done
+pgrep -af '[r]un/svc/stopped'; true`;
+
 export async function takeThroughFaults({ sites, client: asker, say }: Ring, service: Service) {
   const [[one, first], [two, second]] = sites;
   const startSeconds = 'startSeconds' in service ? service.startSeconds : 15;
@@ -116,14 +132,7 @@ geo resource create svc ocf:test:faulty ${service.parameters} op start timeout=$
     await waitUntil('three answers', async () => Number(await say(asker, news)) >= 3, PATIENCE);
     expect(await answers()).toEqual(expected);
   };
-  // The probes and validations at a standby run the server's program too, with the option -t or -V.
-  const left = async (site: string) =>
-    (
-      await say(
-        site,
-        `pgrep -ar RSDT -x '${service.processes}' | grep -Ev ' -[tV]( |$)'; pgrep -af '[r]un/svc/stopped'; true`,
-      )
-    ).trim();
+  const left = async (site: string) => (await say(site, listLeftovers(service.processes))).trim();
   const move = (to: string) =>
     waitUntil(
       `the move to ${to}`,
