@@ -37,6 +37,8 @@ interface Layout {
   readonly hasWitness?: boolean;
   /** Waits for more than a promised failover. The default is a status that says "ready, in sync". */
   readonly untilHealthy?: (primary: Name) => Promise<unknown>;
+  /** How long the links need to carry what returning sites must copy. Only the wait for those sites is longer by it. */
+  readonly transferMs?: number;
 }
 
 const LOGS = `geo status; geo history | tail -n 20; df /var/lib/postgresql; tail -n 25 /var/lib/postgresql/*/*.geobooth/keeper.log
@@ -45,7 +47,7 @@ grep -hv 'database system is [nsi]' /var/lib/postgresql/*/*.geobooth/server.log 
 /** The writer of these hosts must be running. */
 export function databaseOn(hosts: DatabaseHosts, layout: Layout = {}): Subject<DatabaseStage> {
   const { sites = twoSites, arbitrators = ['arbitrator-node'], hasWitness = false } = layout;
-  const { untilHealthy = (primary) => untilInSync(hosts, primary) } = layout;
+  const { untilHealthy = (primary) => untilInSync(hosts, primary), transferMs = 0 } = layout;
   const { ledger } = hosts;
 
   /** The site that has acknowledged the latest commit, if it says that it is protected. */
@@ -62,7 +64,8 @@ export function databaseOn(hosts: DatabaseHosts, layout: Layout = {}): Subject<D
     const { id } = await ledger.nextCommit();
     const hasCommit = async (site: Name) =>
       (await hosts.sql(site, `select count(*) from commits where id = '${id}'`)) === '1';
-    for (const site of sites) await waitUntil(`${site} to follow`, () => hasCommit(site), PATIENCE);
+    const patience = { ...PATIENCE, timeoutMs: PATIENCE.timeoutMs + transferMs };
+    for (const site of sites) await waitUntil(`${site} to follow`, () => hasCommit(site), patience);
     const holder = await waitUntil('a protected primary', protectedSite, PATIENCE);
     await untilHealthy(holder);
     const [standby] = sites.filter((one) => one !== holder);

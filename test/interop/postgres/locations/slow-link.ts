@@ -39,6 +39,9 @@ import {
 } from './four-hosts.ts';
 
 const BITS_PER_SECOND = 10_000_000;
+const [KEEP_WAL_MB, MAX_WAL_MB] = [96, 48];
+/** Both sites of a location can rewind at once, and each then copies all WAL of the primary over the slow link. */
+const REWINDS_MS = (2 * (KEEP_WAL_MB + MAX_WAL_MB) * 2 ** 20 * 8 * 1000) / BITS_PER_SECOND;
 const WAIT_MS_MAX = 15_000;
 /** It only ends a setup that hangs. Three of these rings that are built at once on two cores can need ten minutes. */
 const SETUP_MS = 1_200_000;
@@ -103,10 +106,12 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
 
   beforeAll(async () => {
     lab = await makeFourHosts();
-    const options = `postgres:\n      min-copies: ${String(minCopies)}\n      keep-wal: 96MB`;
+    const options = `postgres:\n      min-copies: ${String(minCopies)}\n      keep-wal: ${String(KEEP_WAL_MB)}MB`;
     await lab.apply(exampleFile(replication).replace('postgres:', options));
-    // A rewind copies all WAL of the primary over the slow link.
-    await lab.hosts.say(paris[0], 'geo postgres config db max_wal_size=48MB min_wal_size=32MB');
+    await lab.hosts.say(
+      paris[0],
+      `geo postgres config db max_wal_size=${String(MAX_WAL_MB)}MB min_wal_size=32MB`,
+    );
     await lab.hosts.network.limitRate(paris, lyon, BITS_PER_SECOND);
     await startWalReceiver(lab.hosts, servers);
     await flushDisks(lab.hosts, servers);
@@ -150,8 +155,9 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
 
   const untilHealthy = (primary: Name) => lab.untilHealthy(primary, replication);
   const noReplication = cut<DatabaseStage>(holder, standbys, 'tcp sport 5432');
+  const layout = { sites: servers, untilHealthy, transferMs: Math.ceil(REWINDS_MS) };
   return {
-    subject: () => ({ ...databaseOn(lab.hosts, { sites: servers, untilHealthy }), lost }),
+    subject: () => ({ ...databaseOn(lab.hosts, layout), lost }),
     faults: {
       'nothing else happens': during(holder, commitAt(holder)),
       'the primary loses its power': during(standbys, powerCut(holder), commitAt(standbys)),
