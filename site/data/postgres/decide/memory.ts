@@ -117,6 +117,8 @@ export interface PrimaryState extends Holder {
   readonly role: 'primary';
   /** When this keeper first saw the primary open. */
   openedMs: number | null;
+  /** It could commit in the last step. */
+  isServing: boolean;
   /** What the primary has last decided to wait for. */
   waiting: Waiting | null;
   /** The oldest commit that waits: the WAL when it began to. `waiter`: the same for a transaction that was seen waiting for a standby. */
@@ -240,6 +242,7 @@ const newPrimary = (holder: Holder): PrimaryState => ({
   role: 'primary',
   ...holder,
   openedMs: null,
+  isServing: false,
   waiting: null,
   oldestCommit: null,
   replayAwaitedMs: -Infinity,

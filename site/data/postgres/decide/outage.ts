@@ -32,10 +32,15 @@ export function outageOfPrimary(
   data: Data,
   mayDecide: boolean,
 ): Outage | null {
-  if (!server.isOpen) return { why: 'it is recovering or shutting down' };
-  const why = outageOfVolumes(round) ?? outageOfServer(round, server);
-  if (why !== null) return { why };
-  return server.session && outageOfCommits(round, server.session, data, mayDecide);
+  const why = server.isOpen
+    ? (outageOfVolumes(round) ?? outageOfServer(round, server))
+    : 'it is recovering or shutting down';
+  const outage =
+    why === null
+      ? server.session && outageOfCommits(round, server.session, data, mayDecide)
+      : { why };
+  if (outage !== null || server.session !== null) round.state.isServing = outage === null;
+  return outage;
 }
 
 function outageOfCommits(
@@ -47,8 +52,10 @@ function outageOfCommits(
   const wait = commitWaitOf(round);
   if (isMinCopiesPending(round) && wait.ageMs === 0) return null;
   const sites = holdingSites(round, session, data);
-  // An idle database has no commit that could wait.
-  const isMissing = isStandbyMissing(session) && lastedMs(round, 'blocked') >= STALLED_MS;
+  // An idle database has no commit that could wait. A short wait begins no outage, but neither does it end one.
+  const isMissing =
+    isStandbyMissing(session) &&
+    (lastedMs(round, 'blocked') >= STALLED_MS || !round.state.isServing);
   const lacksCopies = minCopiesOf(round) > 1 && (sites.length > 0 || isStandbyMissing(session));
   const isHopeless = lacksCopies && streamingSenders(session).length + 1 < minCopiesOf(round);
   const figures = figuresOf(round, data);

@@ -136,6 +136,22 @@ test('the history measures a long delay to within a fifth, with a bounded size',
     expect(delayMs(history, 600_000 - ms, 600_000) / ms).toBeGreaterThan(0.8);
 });
 
+test.each([1, 2])(
+  'with min-copies %i, a new primary is down until all standbys that its commits wait for stream',
+  (minCopies) => {
+    const absent = { sender: null };
+    const keeper = nearbyKeeper('primary', everywhere);
+    const see = (sites) => keeper(sites, { seconds: 0.1, data: { minCopies } }).report;
+    expect(see({ B: absent, C: absent, D: absent }).outage).toBeDefined();
+    expect(see({ B: absent })).toMatchObject({
+      outage: expect.any(String),
+      summary: { awaitsCatchUp: true },
+    });
+    expect(see({}).outage).toBeUndefined();
+    expect(see({ B: absent }).outage, 'a short wait of a running primary').toBeUndefined();
+  },
+);
+
 describe('with `min-copies: 2`', () => {
   const data = { minCopies: 2 };
   const knowing = { note: { minCopies: 2 } };
@@ -151,15 +167,6 @@ describe('with `min-copies: 2`', () => {
     });
     expect(see({ B: dead, D: dead }, { data })).toMatchObject({ awaited: 'C', behind: 'BD' });
     expect(see({ B: dead, C: dead, D: dead })).toMatchObject({ names: '' });
-  });
-
-  test('a new primary is down until a standby streams', () => {
-    const absent = { sender: null };
-    const see = nearbyKeeper('primary', everywhere);
-    expect(
-      see({ B: absent, C: absent, D: absent }, { seconds: 0.1, data }).report.outage,
-    ).toBeDefined();
-    expect(see({ B: absent, C: absent }, { seconds: 0.1, data }).report.outage).toBeUndefined();
   });
 
   test('a primary is down already while the agent still promotes it', () => {
