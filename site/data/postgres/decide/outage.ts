@@ -52,7 +52,7 @@ function outageOfCommits(
   const wait = commitWaitOf(round);
   if (isMinCopiesPending(round) && wait.ageMs === 0) return null;
   const sites = holdingSites(round, session, data);
-  // An idle database has no commit that could wait. A short wait begins no outage, but neither does it end one.
+  // An idle database has no commit that could wait. Only a primary that was serving may miss a standby for a short time.
   const isMissing =
     isStandbyMissing(session) &&
     (lastedMs(round, 'blocked') >= STALLED_MS || !round.state.isServing);
