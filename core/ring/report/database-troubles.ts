@@ -63,7 +63,7 @@ export const databaseTroubles = {
   'database-stalled': {
     severity: 'error',
     means:
-      'the server of a site runs, but could not commit: its disk is stalled or full, it does not answer, or its commits have waited for 10 s',
+      'the server of a site runs, but could not commit: its disk is stalled or full, it does not answer, or its commits wait too long',
   },
   'volume-failing': {
     severity: 'warning',

@@ -1,14 +1,14 @@
 /** Decides whether the primary could commit now, says why not, and whether a move of the ticket could help. */
 import { sizeText } from '../../../../core/base/byte-size.ts';
 import { spanText } from '../../../../core/base/span.ts';
-import { commitWaitOf, isReleasePending, isStandbyMissing } from './commit-wait.ts';
+import { commitWaitOf, HELD_MS_MAX, isReleasePending, isStandbyMissing } from './commit-wait.ts';
 import type { Data, RunningServer, SessionFacts, WalSender } from './facts.ts';
 import { canReleaseCommits, sendersOf } from './replication.ts';
 import type { Site } from './ring-record.ts';
 import { lastedMs, timeLeftText, type PrimaryRound } from './round.ts';
 import { isMinCopiesPending, minCopiesOf } from './slow-standbys.ts';
 import { outageOfVolumes } from './volumes.ts';
-import { stillMs } from './wal-history.ts';
+import { KEEP_UP_MS, stillMs } from './wal-history.ts';
 import { latestTimeline } from './wal.ts';
 
 /** A saturated server is slow, but a commit succeeds within this time. */
@@ -58,15 +58,16 @@ function outageOfCommits(
     (lastedMs(round, 'blocked') >= STALLED_MS || !round.state.isServing);
   const lacksCopies = minCopiesOf(round) > 1 && (sites.length > 0 || isStandbyMissing(session));
   const isHopeless = lacksCopies && streamingSenders(session).length + 1 < minCopiesOf(round);
+  const possible =
+    1 + streamingSenders(session).filter((one) => !wait.senders.includes(one)).length;
+  const limitMs = waitLimitMs(round, lacksCopies && possible < minCopiesOf(round));
   const figures = figuresOf(round, data);
-  if (wait.ageMs < STALLED_MS && !isMissing && !isHopeless) return null;
+  if (wait.ageMs < limitMs && !isMissing && !isHopeless) return null;
   const cause = `commits wait for ${waitsFor(round)}`;
   if (!lacksCopies) {
     const staysHere = mayDecide && sites.length > 0 && canReleaseCommits(round);
     return { why: cause, figures, forMs: wait.ageMs, staysHere };
   }
-  const possible =
-    1 + streamingSenders(session).filter((one) => !wait.senders.includes(one)).length;
   return {
     why: `${cause}, because of min-copies ${String(minCopiesOf(round))}`,
     figures,
@@ -74,6 +75,12 @@ function outageOfCommits(
     next: `geo postgres config ${round.setup.ticket} min-copies=${String(Math.min(possible, minCopiesOf(round) - 1))}`,
     staysHere: mayDecide && !(isHopeless && couldOthersServe(round)),
   };
+}
+
+/** Where `min-copies` keeps a slow standby, an outage takes the place of its mark, and begins and ends at the same delays. */
+function waitLimitMs({ state }: PrimaryRound, isStandbyKept: boolean): number {
+  if (!isStandbyKept) return STALLED_MS;
+  return state.isServing ? HELD_MS_MAX : KEEP_UP_MS;
 }
 
 /** Enough other sites have a standby that is able to follow, so the fault is most likely here. */

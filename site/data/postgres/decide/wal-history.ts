@@ -45,7 +45,7 @@ export const delayMs = (history: WalHistory, lsn: number, nowMs: number): number
 export const stillMs = (history: WalHistory, nowMs: number): number =>
   delayMs(history, (history.at(-1)?.lsn ?? 0) - 1, nowMs);
 
-const KEEP_UP_MS = 1500;
+export const KEEP_UP_MS = 1500;
 
 /** A position from before the history may be of any age. */
 export const keepsUp = (history: WalHistory, lsn: number, nowMs: number): boolean =>

@@ -180,6 +180,28 @@ describe('with `min-copies: 2`', () => {
     expect(step.report.obstacles[0].message).toMatch(/oldest for 1\d s; it lacks 12 MB/);
   });
 
+  test('the database is down from when its last standby would be marked until that one keeps up', () => {
+    const see = underLoad(everywhere, data);
+    const isDownAt = (seconds) =>
+      see({ B: seconds, C: seconds, D: seconds }, 15).report.outage !== undefined;
+    expect([3, 6, 12, 6, 3, 1, 3].map((seconds) => [seconds, isDownAt(seconds)])).toEqual([
+      [3, false],
+      [6, true],
+      [12, true],
+      [6, true],
+      [3, true],
+      [1, false],
+      [3, false],
+    ]);
+  });
+
+  test('a slow standby that another one replaces causes no outage', () => {
+    const see = underLoad(everywhere, data);
+    const steps = Array.from({ length: 10 }, () => see({ C: 6, D: 6 }, 1));
+    expect(steps.flatMap(({ report }) => report.outage ?? [])).toEqual([]);
+    expect(steps.at(-1).awaited).toBe('B');
+  });
+
   test('the standby with the most WAL is the one that stays', () => {
     expect(underLoad(everywhere, data)({ B: 6, C: 12, D: 9 }, 9).awaited).toContain('B');
   });
