@@ -37,8 +37,8 @@ interface Layout {
   readonly hasWitness?: boolean;
   /** Waits for more than a promised failover. The default is a status that says "ready, in sync". */
   readonly untilHealthy?: (primary: Name) => Promise<unknown>;
-  /** How long the links need to carry what returning sites must copy. Only the wait for those sites is longer by it. */
-  readonly transferMs?: number;
+  /** How long pg_rewind may run on slow links. The default counts it as part of the wait for its site. */
+  readonly rewindMs?: number;
 }
 
 const LOGS = `geo status; geo history | tail -n 20; df /var/lib/postgresql; tail -n 25 /var/lib/postgresql/*/*.geobooth/keeper.log
@@ -47,7 +47,7 @@ grep -hv 'database system is [nsi]' /var/lib/postgresql/*/*.geobooth/server.log 
 /** The writer of these hosts must be running. */
 export function databaseOn(hosts: DatabaseHosts, layout: Layout = {}): Subject<DatabaseStage> {
   const { sites = twoSites, arbitrators = ['arbitrator-node'], hasWitness = false } = layout;
-  const { untilHealthy = (primary) => untilInSync(hosts, primary), transferMs = 0 } = layout;
+  const { untilHealthy = (primary) => untilInSync(hosts, primary), rewindMs } = layout;
   const { ledger } = hosts;
 
   /** The site that has acknowledged the latest commit, if it says that it is protected. */
@@ -60,12 +60,22 @@ export function databaseOn(hosts: DatabaseHosts, layout: Layout = {}): Subject<D
     throw new Error(found.verdict?.text);
   }
 
+  async function untilFollowing(site: Name, commit: string): Promise<void> {
+    const hasCommit = async () =>
+      (await hosts.sql(site, `select count(*) from commits where id = '${commit}'`)) === '1';
+    if (rewindMs !== undefined) {
+      const isRewinding = async () => (await hosts.run(site, 'pgrep -x pg_rewind')).code === 0;
+      const hasBegun = async () => (await isRewinding()) || hasCommit();
+      await waitUntil(`${site} to follow or to rewind`, hasBegun, PATIENCE);
+      const limits = { ...PATIENCE, timeoutMs: rewindMs };
+      await waitUntil(`the rewind of ${site}`, async () => !(await isRewinding()), limits);
+    }
+    await waitUntil(`${site} to follow`, hasCommit, PATIENCE);
+  }
+
   async function settle(): Promise<DatabaseStage> {
     const { id } = await ledger.nextCommit();
-    const hasCommit = async (site: Name) =>
-      (await hosts.sql(site, `select count(*) from commits where id = '${id}'`)) === '1';
-    const patience = { ...PATIENCE, timeoutMs: PATIENCE.timeoutMs + transferMs };
-    for (const site of sites) await waitUntil(`${site} to follow`, () => hasCommit(site), patience);
+    for (const site of sites) await untilFollowing(site, id);
     const holder = await waitUntil('a protected primary', protectedSite, PATIENCE);
     await untilHealthy(holder);
     const [standby] = sites.filter((one) => one !== holder);

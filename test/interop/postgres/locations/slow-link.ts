@@ -155,7 +155,7 @@ export function useSlowLink(replication: Replication, minCopies = 1) {
 
   const untilHealthy = (primary: Name) => lab.untilHealthy(primary, replication);
   const noReplication = cut<DatabaseStage>(holder, standbys, 'tcp sport 5432');
-  const layout = { sites: servers, untilHealthy, transferMs: Math.ceil(REWINDS_MS) };
+  const layout = { sites: servers, untilHealthy, rewindMs: Math.ceil(REWINDS_MS) };
   return {
     subject: () => ({ ...databaseOn(lab.hosts, layout), lost }),
     faults: {
