@@ -4,7 +4,7 @@
  * operator grants it (R15).
  */
 import { assert } from '../../base/assert.ts';
-import { after } from '../../base/instant.ts';
+import { after, later } from '../../base/instant.ts';
 import {
   isSiteId,
   nameOf,
@@ -24,7 +24,7 @@ import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
 import { bindingPromise, isAbstaining, leftMs, isOutsider } from './lease-times.ts';
 import { loseLeadership } from './lease-expiry.ts';
-import { UNLESS_REVOKED } from './successor.ts';
+import { successorOf, UNLESS_REVOKED } from './successor.ts';
 
 /** A candidate tries again this soon if the reason for the refusal may end at any moment. */
 const ASK_AGAIN_MS = 1000;
@@ -105,12 +105,14 @@ function assertFreeToVote({ state, context: { now } }: Turn, message: PeerMessag
 
 /** Ends the own election in favour of the other candidate, and plans the next one for after the longest that it may take. */
 function standBack(turn: Turn): void {
-  const { election, plannedElection, grantRequest } = turn.state;
+  const { election, plannedElection, grantRequest, holder } = turn.state;
   const { now, config } = turn.context;
   const reason = election?.reason ?? plannedElection?.reason ?? null;
   if (election !== null && grantRequest !== null) answer(turn, grantRequest.id, 'more', false);
   abandonElection(turn);
-  const at = after(now, longestElectionMs(config) + config.timeoutMs);
+  // R25: a successor keeps its turn even if its election is slow.
+  const dueAt = successorOf(holder) === null ? now : (plannedElection?.at ?? now);
+  const at = later(dueAt, after(now, longestElectionMs(config) + config.timeoutMs));
   change(turn, { isTermContested: true, plannedElection: reason === null ? null : { at, reason } });
   if (reason === null) planFailover(turn);
 }

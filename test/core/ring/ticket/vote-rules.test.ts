@@ -14,6 +14,7 @@ import {
   D_MS,
   following,
   granted,
+  memberAt,
   sent,
   startFresh,
   voteFor,
@@ -55,6 +56,16 @@ describe('R4 one vote per term', () => {
     const records = effects.slice(0, asked).filter(({ kind }) => kind === 'persist');
     expect(records.at(-1)).toMatchObject({ record: { term: 1, vote: { candidate: A.id } } });
   });
+});
+
+test('R25 a vote for a slow successor does not shorten the wait of the other sites', () => {
+  const successor = memberAt('site', 14);
+  const on = following({ members: [A, B, successor] });
+  on.hear(B, { command: 'revoke', reason: 'admin', leader: successor.id, term: 3 });
+  const vote = on.hear(successor, { ...request, reason: 'admin', leader: successor.id, term: 4 });
+  expect(sent(vote, 'vote-for')).toMatchObject([{ leader: successor.id }]);
+  expect(sent(on.wait(D_MS - 1), 'req-vote')).toEqual([]);
+  expect(sent(on.wait(2000), 'req-vote')).not.toEqual([]);
 });
 
 describe.each([
