@@ -117,8 +117,8 @@ export interface PrimaryState extends Holder {
   readonly role: 'primary';
   /** When this keeper first saw the primary open. */
   openedMs: number | null;
-  /** It could commit in the last step. */
-  isServing: boolean;
+  /** It could commit when that was last known. null: this keeper has found it running, and does not know yet. */
+  isServing: boolean | null;
   /** What the primary has last decided to wait for. */
   waiting: Waiting | null;
   /** The oldest commit that waits: the WAL when it began to. `waiter`: the same for a transaction that was seen waiting for a standby. */
@@ -220,7 +220,7 @@ export function nextState({ state, order }: KeeperMemory, facts: KeeperFacts): R
   const token = ring?.token ?? held.token;
   const holder = { token, standbys: token === held.token ? held.standbys : {} };
   if (server?.role === 'primary')
-    return state.role === 'primary' ? { ...state, ...holder } : newPrimary(holder);
+    return state.role === 'primary' ? { ...state, ...holder } : newPrimary(holder, state);
   const standby = state.role === 'primary' ? { ...newStandby } : standbyPartOf(state);
   if (!isPromoting(intent, order)) return standby;
   const promotion =
@@ -238,11 +238,11 @@ export function nextState({ state, order }: KeeperMemory, facts: KeeperFacts): R
 export const isPromoting = (intent: KeeperFacts['intent'], order: KeeperMemory['order']): boolean =>
   intent === 'promote' || (intent === 'primary' && order?.hasStopped === true);
 
-const newPrimary = (holder: Holder): PrimaryState => ({
+const newPrimary = (holder: Holder, before: RoleState): PrimaryState => ({
   role: 'primary',
   ...holder,
   openedMs: null,
-  isServing: false,
+  isServing: before.role === 'candidate' ? false : null,
   waiting: null,
   oldestCommit: null,
   replayAwaitedMs: -Infinity,

@@ -36,12 +36,20 @@ export function outageOfPrimary(
     ? (outageOfVolumes(round) ?? outageOfServer(round, server))
     : 'it is recovering or shutting down';
   const outage =
-    why === null
-      ? server.session && outageOfCommits(round, server.session, data, mayDecide)
-      : { why };
+    why !== null
+      ? { why }
+      : server.session === null
+        ? outageWithoutAnswer(round, server)
+        : outageOfCommits(round, server.session, data, mayDecide);
   if (outage !== null || server.session !== null) round.state.isServing = outage === null;
   return outage;
 }
+
+/** A late answer is no evidence that an outage has ended. A login that fails has its own finding. */
+const outageWithoutAnswer = ({ state }: PrimaryRound, { login }: RunningServer): Outage | null =>
+  state.isServing === false && login === null
+    ? { why: 'the server has not answered yet', staysHere: true }
+    : null;
 
 function outageOfCommits(
   round: PrimaryRound,
@@ -55,7 +63,7 @@ function outageOfCommits(
   // An idle database has no commit that could wait. Only a primary that was serving may miss a standby for a short time.
   const isMissing =
     isStandbyMissing(session) &&
-    (lastedMs(round, 'blocked') >= STALLED_MS || !round.state.isServing);
+    (lastedMs(round, 'blocked') >= STALLED_MS || round.state.isServing !== true);
   const lacksCopies = minCopiesOf(round) > 1 && (sites.length > 0 || isStandbyMissing(session));
   const isHopeless = lacksCopies && streamingSenders(session).length + 1 < minCopiesOf(round);
   const possible =
@@ -80,7 +88,7 @@ function outageOfCommits(
 /** Where `min-copies` keeps a slow standby, an outage takes the place of its mark, and begins and ends at the same delays. */
 function waitLimitMs({ state }: PrimaryRound, isStandbyKept: boolean): number {
   if (!isStandbyKept) return STALLED_MS;
-  return state.isServing ? HELD_MS_MAX : KEEP_UP_MS;
+  return state.isServing === false ? KEEP_UP_MS : HELD_MS_MAX;
 }
 
 /** Enough other sites have a standby that is able to follow, so the fault is most likely here. */

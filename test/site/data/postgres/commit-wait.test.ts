@@ -152,6 +152,36 @@ test.each([1, 2])(
   },
 );
 
+describe('a primary that has not answered its keeper in this step', () => {
+  const unanswered = { server: { session: null } };
+  const stalled = { session: { waitsForDisk: true, recordLsn: END + 8 } };
+
+  test('is still down after a promotion, and stays where it is', () => {
+    const see = keeperWith('promote');
+    see({}, 0);
+    expect(see({ server: { role: 'primary', session: null } }, 0).report).toMatchObject({
+      outage: expect.any(String),
+      summary: { awaitsCatchUp: true },
+    });
+  });
+
+  test('is still down after an outage, until it answers or refuses the login', () => {
+    const login = { kind: 'refused', forMs: 0, why: 'no entry' };
+    for (const end of [{}, { server: { session: null, login } }]) {
+      const see = keeperWith('primary');
+      see(stalled, 11);
+      expect(see(unanswered, 0).report.outage).toBeDefined();
+      expect(see(end, 0).report.outage).toBeUndefined();
+    }
+  });
+
+  test('is not called down by a new keeper, nor if it was serving', () => {
+    const see = keeperWith('primary');
+    const outages = [unanswered, {}, unanswered].map((scene) => see(scene, 0).report.outage);
+    expect(outages).toEqual([undefined, undefined, undefined]);
+  });
+});
+
 describe('with `min-copies: 2`', () => {
   const data = { minCopies: 2 };
   const knowing = { note: { minCopies: 2 } };
