@@ -1,5 +1,6 @@
 /** Measures the age of the oldest commit that waits at the primary, and finds what it waits for. That age is the primary's health. */
 import type { Data, SessionFacts, WalSender } from './facts.ts';
+import type { PrimaryState } from './memory.ts';
 import type { PrimaryRound } from './round.ts';
 import type { WalSample } from './wal-history.ts';
 
@@ -33,9 +34,7 @@ export const isReleasePending = (session: SessionFacts | null): boolean =>
   session?.names === '' && session.waitingTransaction !== null;
 
 const awaitedSenders = (session: SessionFacts): readonly WalSender[] =>
-  session.waitingTransaction === null
-    ? []
-    : session.senders.filter(({ name }) => namesInForce(session).includes(name));
+  session.senders.filter(({ name }) => namesInForce(session).includes(name));
 
 /** A session may ask for `remote_apply` although the server's default does not. Only its wait shows that. */
 function isWaitingForReplay(
@@ -45,6 +44,7 @@ function isWaitingForReplay(
 ): boolean {
   const senders = awaitedSenders(session);
   return (
+    session.waitingTransaction !== null &&
     nowMs - atMs >= RELEASED_WITHIN_MS &&
     !isStandbyMissing(session) &&
     senders.every(({ flushLsn }) => flushLsn >= lsn) &&
@@ -53,37 +53,46 @@ function isWaitingForReplay(
 }
 
 const confirmedLsnOf = (session: SessionFacts, needsReplay: boolean): number =>
-  session.waitingTransaction !== null && isStandbyMissing(session)
+  isStandbyMissing(session)
     ? 0
     : Math.min(
         ...awaitedSenders(session).map((one) => (needsReplay ? one.replayLsn : one.flushLsn)),
       );
 
+type Waiter = NonNullable<PrimaryState['oldestCommit']>['waiter'];
+
+/** The transaction that waits for a standby now, or else the last one that did. */
+function latestWaiter(before: Waiter, transaction: number | null, present: WalSample): Waiter {
+  const isNew = transaction !== null && transaction !== before?.transaction;
+  return isNew ? { ...present, transaction } : before;
+}
+
+/** No commit is older than the oldest WAL that is lacking, unless the same transaction still waits. */
+function oldestOf(before: WalSample, lacking: WalSample, waiter: Waiter): WalSample {
+  const bound = lacking.atMs <= before.atMs ? before : lacking;
+  return waiter !== null && waiter.atMs < bound.atMs ? waiter : bound;
+}
+
 /**
- * PostgreSQL does not show since when a commit waits. But none is older than the oldest WAL that the disk or an awaited standby lacks,
- * unless the same transaction still waits. Call it once in each step, before `commitWaitOf`.
+ * PostgreSQL does not show since when a commit waits, so its age follows from the WAL that the disk or an awaited standby lacks.
+ * Call it once in each step, before `commitWaitOf`.
  */
 export function watchCommits({ state, server, memory, nowMs }: PrimaryRound, { wal }: Data): void {
   const session = server?.session;
   if (!session) return;
   const { waitingTransaction: transaction, waitsForDisk } = session;
-  if (transaction === null && !waitsForDisk) return void (state.oldestCommit = null);
   const present = { lsn: wal.end, insertedLsn: session.recordLsn, atMs: nowMs };
   const before = state.oldestCommit ?? { ...present, waiter: null };
-  const waiter =
-    transaction === null
-      ? null
-      : before.waiter?.transaction === transaction
-        ? before.waiter
-        : { ...present, transaction };
-  if (waiter !== null && isWaitingForReplay(session, waiter, nowMs)) state.replayAwaitedMs = nowMs;
+  const latest = latestWaiter(before.waiter, transaction, present);
+  if (latest !== null && isWaitingForReplay(session, latest, nowMs)) state.replayAwaitedMs = nowMs;
   const confirmed = confirmedLsnOf(session, nowMs - state.replayAwaitedMs < REPLAY_AWAITED_MS);
+  // A client can cancel its wait, but the commit is then still not confirmed.
+  const waiter = transaction !== null || (latest?.lsn ?? 0) > confirmed ? latest : null;
+  if (waiter === null && !waitsForDisk) return void (state.oldestCommit = null);
   const lacking = memory.history.find(
-    ({ lsn, insertedLsn }) => lsn > confirmed || insertedLsn > wal.end,
+    ({ lsn, insertedLsn }) => (waiter !== null && lsn > confirmed) || insertedLsn > wal.end,
   );
-  const bound =
-    (lacking !== undefined && lacking.atMs <= before.atMs ? before : lacking) ?? present;
-  const { atMs, lsn, insertedLsn } = waiter !== null && waiter.atMs < bound.atMs ? waiter : bound;
+  const { atMs, lsn, insertedLsn } = oldestOf(before, lacking ?? present, waiter);
   state.oldestCommit = { atMs, lsn, insertedLsn, waiter };
 }
 
@@ -92,7 +101,7 @@ export function commitWaitOf({ state, server, data, nowMs }: PrimaryRound): Comm
   const [session, then] = [server?.session, state.oldestCommit];
   if (!session || then === null || 'fault' in data) return NO_WAIT;
   const isDisk = data.wal.end < then.insertedLsn;
-  const awaited = awaitedSenders(session);
+  const awaited = then.waiter === null ? [] : awaitedSenders(session);
   const unstored = awaited.filter(({ flushLsn }) => flushLsn < then.lsn);
   const isReplay = unstored.length === 0 && !isDisk && !isStandbyMissing(session);
   const senders = isReplay ? awaited.filter(({ replayLsn }) => replayLsn < then.lsn) : unstored;

@@ -60,10 +60,7 @@ function outageOfCommits(
   const wait = commitWaitOf(round);
   if (isMinCopiesPending(round) && wait.ageMs === 0) return null;
   const sites = holdingSites(round, session, data);
-  // An idle database has no commit that could wait. Only a primary that was serving may miss a standby for a short time.
-  const isMissing =
-    isStandbyMissing(session) &&
-    (lastedMs(round, 'blocked') >= STALLED_MS || round.state.isServing !== true);
+  const isMissing = isMissingTooLong(round, session);
   const lacksCopies = minCopiesOf(round) > 1 && (sites.length > 0 || isStandbyMissing(session));
   const isHopeless = lacksCopies && streamingSenders(session).length + 1 < minCopiesOf(round);
   const possible =
@@ -84,6 +81,11 @@ function outageOfCommits(
     staysHere: mayDecide && !(isHopeless && couldOthersServe(round)),
   };
 }
+
+/** An idle database has no commit that could wait. Only a primary that was serving may miss a standby for a short time. */
+const isMissingTooLong = (round: PrimaryRound, session: SessionFacts): boolean =>
+  isStandbyMissing(session) &&
+  (lastedMs(round, 'blocked') >= STALLED_MS || round.state.isServing !== true);
 
 /** Where `min-copies` keeps a slow standby, an outage takes the place of its mark, and begins and ends at the same delays. */
 function waitLimitMs({ state }: PrimaryRound, isStandbyKept: boolean): number {

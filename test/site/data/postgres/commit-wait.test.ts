@@ -97,6 +97,33 @@ test('the age is that of a later commit once the standby has the earlier WAL', (
   });
 });
 
+describe('a commit whose client has cancelled the wait', () => {
+  const waiting = { seconds: 1, session: { waitingTransaction: 7 } };
+
+  test('still gets its standby marked', () => {
+    const see = nearbyKeeper('primary', everywhere);
+    see({ C: lagging(8) }, waiting);
+    expect(waitOf(see({ C: lagging(8) }, { seconds: 2 })).cause).toBe('the standby at C');
+    const step = see({ C: lagging(8) }, { seconds: 3 });
+    expect([step.behind, waitOf(step).ageMs]).toEqual(['C', 0]);
+  });
+
+  test('counts no longer once the standby has it, whatever else that one lacks', () => {
+    const see = nearbyKeeper('primary', everywhere);
+    see({ C: lagging(8) }, waiting);
+    const step = see({}, { seconds: 30, data: { wal: walUntil(END + MB) } });
+    expect([step.behind, waitOf(step).ageMs]).toEqual(['', 0]);
+  });
+
+  test('keeps the database down with `min-copies: 2`', () => {
+    const see = nearbyKeeper('primary', everywhere);
+    const [slow, data] = [{ B: lagging(8), C: lagging(8), D: lagging(8) }, { minCopies: 2 }];
+    see(slow, { ...waiting, data });
+    expect(see(slow, { seconds: 30, data }).report.outage).toMatch(/min-copies/);
+    expect(see({}, { seconds: 1, data }).report.outage).toBeUndefined();
+  });
+});
+
 test('a slow disk is no reason to mark a standby, and lets the ticket move', () => {
   const step = nearbyKeeper('primary', everywhere)(
     {},
