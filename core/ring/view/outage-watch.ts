@@ -34,6 +34,8 @@ export interface WatchedService {
   readonly upEpochMs: number | null;
   /** Its site has not answered at some time since then. */
   readonly wasSilent: boolean;
+  /** The latest report of the holder was current, and showed the service down. */
+  readonly isSeenDown?: boolean;
   /** Its keeper has not reported since then, so it may only have seemed to be up. */
   readonly doubtEpochMs?: number | undefined;
 }
@@ -98,7 +100,9 @@ function follow(before: WatchedService | undefined, scene: Scene): WatchedServic
     held.resources.every((one) => isUp(one) || isDisabled(one) || !counts(one))
   )
     return whileUp(before, { holder, held }, scene);
-  return before?.record.open === null ? whileInDoubt(before, scene) : before;
+  const next = before?.record.open === null ? whileInDoubt(before, scene) : before;
+  // This member now sees the holder's service down, so it will also see it come up.
+  return next?.record.open ? { ...next, isSeenDown: held?.isHeldHere === true } : next;
 }
 
 /** `geo apply` disables a resource to restart it, which is an outage. Reports have that reason only as text. */
@@ -212,6 +216,7 @@ function endedOutage(before: WatchedService, startEpochMs: number, scene: Scene)
     );
   const outage = before.record.open ?? theirs ?? outageSince(before, scene, false);
   const isLate =
+    before.isSeenDown !== true &&
     startEpochMs > outage.fromEpochMs &&
     nowEpochMs - startEpochMs > START_SLACK_MS &&
     (before.upEpochMs === null || before.wasSilent);
