@@ -13,7 +13,7 @@ import { isOnlyPartOf, requiredOf, untiedHere } from '../readiness/tied-resource
 import { brokenOptional, furtherReason, isUp } from '../report/resource-report.ts';
 import { untriedHandler } from '../report/untried-handler.ts';
 import type { MoveOrder, MoveFacts } from './model.ts';
-import { lossesOfMove } from './preparation.ts';
+import { lossesOfMove, runsAt } from './preparation.ts';
 import { missingVotes } from './voters.ts';
 
 export interface MovePlan {
@@ -154,7 +154,7 @@ const tiedAt = (site: SiteObservation): readonly string[] =>
 /** Resources that run at home and exist at the target by the same name: they have to run there. */
 export function expectedAt(from: SiteObservation, to: SiteObservation): readonly string[] {
   if (to.kind !== 'report' || from.kind !== 'report') return [];
-  const ran = new Set(from.ticket.resources.filter(isUp).map(idOf));
+  const ran = new Set(from.ticket.resources.filter((one) => runsAt(from.ticket, one)).map(idOf));
   return to.ticket.resources.map(idOf).filter((id) => ran.has(id));
 }
 

@@ -5,6 +5,12 @@ import type { SiteTicketReport } from '../report/member-report.ts';
 import { isNeeded, isUp } from '../report/resource-report.ts';
 import type { MoveFacts, MoveOrder, Side } from './model.ts';
 
+/** A primary whose commits only wait for its standbys still runs, and a move must treat it so. */
+export const runsAt = (
+  { keeper }: SiteTicketReport,
+  resource: SiteTicketReport['resources'][number],
+): boolean => isUp(resource) || (keeper?.awaitsCatchUp === true && resource.state === 'started');
+
 /**
  * The keepers that have to prepare, by the address of their site. A service that is down has nothing to gain from waiting, unless it
  * is starting: no cluster interrupts that.
@@ -16,7 +22,7 @@ export function preparingKeepers(
   const { from } = facts;
   if (order.isForced || order.purpose === 'move-on-failure' || from.kind !== 'report') return [];
   const needed = from.ticket.resources.filter(isNeeded);
-  const isDown = needed.some((one) => !isUp(one) && one.isSwitchedOff !== true);
+  const isDown = needed.some((one) => !runsAt(from.ticket, one) && one.isSwitchedOff !== true);
   if (isDown && needed.every(({ state }) => state !== 'starting')) return [];
   return (['from', 'to'] as const).flatMap((side) => {
     const seen = facts[side];

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
 import type { MoveOrder } from '../../../../core/ring/move/model.ts';
 import { CLIENTS_MS } from '../../../../core/ring/move/await-clients.ts';
+import { expectedAt } from '../../../../core/ring/move/plan.ts';
 import { lossesOfMove, preparingKeepers } from '../../../../core/ring/move/preparation.ts';
 import { order, PlayedRing } from './played-ring.ts';
 import { newMove, stepMove } from '../../../../core/ring/move/step.ts';
@@ -55,6 +56,19 @@ test.each([
   const facts = { from: { kind: 'report', ticket }, to: { kind: 'silent' } };
   expect(preparingKeepers(order, facts)).toHaveLength(count);
 });
+
+test.each([
+  [true, 2, ['db']],
+  [undefined, 0, []],
+])(
+  'a primary that cannot commit, with awaitsCatchUp %s, has %i keepers prepare, and the move expects %j to run',
+  (awaitsCatchUp, count, expected) => {
+    const resources = [{ id: 'db', state: 'started', isUnpromoted: true, reason: '' }];
+    const site = { kind: 'report', ticket: { resources, keeper: { awaitsCatchUp } } };
+    expect(preparingKeepers(order, { from: site, to: site })).toHaveLength(count);
+    expect(expectedAt(site, site)).toEqual(expected);
+  },
+);
 
 /** The keeper at the target reports pending clients for so long after the start. */
 function endWithPendingClients(spanMs: number, part: Partial<MoveOrder> = {}) {
