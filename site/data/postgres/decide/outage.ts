@@ -45,9 +45,9 @@ export function outageOfPrimary(
   return outage;
 }
 
-/** A late answer is no evidence that an outage has ended. A login that fails has its own finding. */
+/** A late answer is no evidence that an outage has ended. After a refused login, status says that the state is unknown. */
 const outageWithoutAnswer = ({ state }: PrimaryRound, { login }: RunningServer): Outage | null =>
-  state.isServing === false && login === null
+  state.isServing === false && login?.kind !== 'refused'
     ? { why: 'the server has not answered yet', staysHere: true }
     : null;
 
@@ -60,14 +60,14 @@ function outageOfCommits(
   const wait = commitWaitOf(round);
   if (isMinCopiesPending(round) && wait.ageMs === 0) return null;
   const sites = holdingSites(round, session, data);
-  const isMissing = isMissingTooLong(round, session);
+  const isBlocked = isStillBlocked(round, session);
   const lacksCopies = minCopiesOf(round) > 1 && (sites.length > 0 || isStandbyMissing(session));
   const isHopeless = lacksCopies && streamingSenders(session).length + 1 < minCopiesOf(round);
   const possible =
     1 + streamingSenders(session).filter((one) => !wait.senders.includes(one)).length;
   const limitMs = waitLimitMs(round, lacksCopies && possible < minCopiesOf(round));
   const figures = figuresOf(round, data);
-  if (wait.ageMs < limitMs && !isMissing && !isHopeless) return null;
+  if (wait.ageMs < limitMs && !isBlocked && !isHopeless) return null;
   const cause = `commits wait for ${waitsFor(round)}`;
   if (!lacksCopies) {
     const staysHere = mayDecide && sites.length > 0 && canReleaseCommits(round);
@@ -82,10 +82,11 @@ function outageOfCommits(
   };
 }
 
-/** An idle database has no commit that could wait. Only a primary that was serving may miss a standby for a short time. */
-const isMissingTooLong = (round: PrimaryRound, session: SessionFacts): boolean =>
-  isStandbyMissing(session) &&
-  (lastedMs(round, 'blocked') >= STALLED_MS || round.state.isServing !== true);
+/** An idle database has no commit that could wait. Only a primary that was serving may wait a short time for a missing standby, or for the release after its mark. */
+const isStillBlocked = (round: PrimaryRound, session: SessionFacts): boolean =>
+  isStandbyMissing(session)
+    ? lastedMs(round, 'blocked') >= STALLED_MS || round.state.isServing !== true
+    : isReleasePending(session) && round.state.isServing === false;
 
 /** Where `min-copies` keeps a slow standby, an outage takes the place of its mark, and begins and ends at the same delays. */
 function waitLimitMs({ state }: PrimaryRound, isStandbyKept: boolean): number {

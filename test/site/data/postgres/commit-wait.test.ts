@@ -179,6 +179,15 @@ test.each([1, 2])(
   },
 );
 
+test('a new primary is down until the checkpointer has released the commits that waited for a marked standby', () => {
+  const see = keeperWith('primary');
+  const unreleased = { session: { names: '', senders: [], waitingTransaction: 7 } };
+  see({ session: { senders: [] } }, 0);
+  expect(see(unreleased, 1).report.outage).toMatch(/checkpointer/);
+  expect(see({ session: { names: '', senders: [] } }, 0).report.outage).toBeUndefined();
+  expect(see(unreleased, 1).report.outage, 'a short wait of a running primary').toBeUndefined();
+});
+
 describe('a primary that has not answered its keeper in this step', () => {
   const unanswered = { server: { session: null } };
   const stalled = { session: { waitsForDisk: true, recordLsn: END + 8 } };
@@ -197,7 +206,8 @@ describe('a primary that has not answered its keeper in this step', () => {
     for (const end of [{}, { server: { session: null, login } }]) {
       const see = keeperWith('primary');
       see(stalled, 11);
-      expect(see(unanswered, 0).report.outage).toBeDefined();
+      for (const slow of [null, { ...login, kind: 'silent' }])
+        expect(see({ server: { session: null, login: slow } }, 0).report.outage).toBeDefined();
       expect(see(end, 0).report.outage).toBeUndefined();
     }
   });
