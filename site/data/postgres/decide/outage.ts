@@ -78,7 +78,7 @@ function outageOfCommits(
     figures,
     forMs: wait.ageMs,
     next: `geo postgres config ${round.setup.ticket} min-copies=${String(Math.min(possible, minCopiesOf(round) - 1))}`,
-    staysHere: mayDecide && !(isHopeless && couldOthersServe(round)),
+    staysHere: mayDecide && !(isHopeless && couldOthersServe(round, data)),
   };
 }
 
@@ -94,11 +94,18 @@ function waitLimitMs({ state }: PrimaryRound, isStandbyKept: boolean): number {
   return state.isServing === false ? KEEP_UP_MS : HELD_MS_MAX;
 }
 
-/** Enough other sites have a standby that is able to follow, so the fault is most likely here. */
-const couldOthersServe = (round: PrimaryRound): boolean =>
-  (round.ring?.others ?? []).filter(
+/** Enough other sites have a standby that is able to follow, but too few reach this server, so the fault is most likely here. */
+function couldOthersServe(round: PrimaryRound, { wal }: Data): boolean {
+  const others = round.ring?.others ?? [];
+  const able = others.filter(
     ({ isPresent, note }) => isPresent && note?.role === 'standby' && !note.isLeaving,
-  ).length >= minCopiesOf(round);
+  );
+  // A standby that is still catching up would have to fetch the same WAL from any other primary.
+  const connected = others.filter(
+    (site) => sendersOf(round, site, latestTimeline(wal).timeline).length > 0,
+  );
+  return able.length >= minCopiesOf(round) && connected.length + 1 < minCopiesOf(round);
+}
 
 const streamingSenders = ({ senders, names }: SessionFacts): readonly WalSender[] =>
   senders.filter(({ name, isStreaming }) => isStreaming && names.includes(name));

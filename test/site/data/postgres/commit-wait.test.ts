@@ -236,6 +236,15 @@ describe('with `min-copies: 2`', () => {
     expect(see({ B: dead, C: dead, D: dead })).toMatchObject({ names: '' });
   });
 
+  test.each([
+    ['none reaches it', null, undefined],
+    ['one is catching up', { isStreaming: false }, true],
+  ])('a primary without a streaming standby stays only if that can end: %s', (_, sender, stays) => {
+    const sites = { B: { sender: null }, C: { sender }, D: { sender: null } };
+    const { report } = nearbyKeeper('primary', everywhere)(sites, { data });
+    expect([report.outage, report.summary.awaitsCatchUp]).toEqual([expect.any(String), stays]);
+  });
+
   test('a primary is down already while the agent still promotes it', () => {
     const scene = { data, session: { senders: [] }, facts: { intent: 'promote' } };
     expect(keeperWith('primary')(scene, 0).report.outage).toMatch(/min-copies/);
