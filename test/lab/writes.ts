@@ -28,7 +28,9 @@ export interface Ledger {
 export const commitsIn = (writes: readonly Write[]): Write[] =>
   writes.filter(({ kind }) => kind === 'commit');
 
-export const ledgerOf = (writes: () => readonly Write[], timeoutMs = 120_000): Ledger => ({
+export const COMMIT_MS = 120_000;
+
+export const ledgerOf = (writes: () => readonly Write[], timeoutMs = COMMIT_MS): Ledger => ({
   writes,
   nextCommit: (addresses, sinceMs = Date.now()) => {
     const isNext = ({ kind, address, startMs }: Write): boolean =>

@@ -15,7 +15,7 @@ import {
 } from '../../../lab/faults.ts';
 import type { Subject, Trial } from '../../../lab/ordeal.ts';
 import { PATIENCE } from '../../../lab/until.ts';
-import { commitsIn, watchStatus } from '../../../lab/writes.ts';
+import { COMMIT_MS, commitsIn, ledgerOf, watchStatus } from '../../../lab/writes.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { addresses, flushDisks, type Name } from '../database-hosts.ts';
 import { ticketAt, untilTicket } from '../reported-ticket.ts';
@@ -42,6 +42,8 @@ const BITS_PER_SECOND = 10_000_000;
 const [KEEP_WAL_MB, MAX_WAL_MB] = [96, 48];
 /** Both sites of a location can rewind at once, and each then copies all WAL of the primary over the slow link. */
 const REWINDS_MS = (2 * (KEEP_WAL_MB + MAX_WAL_MB) * 2 ** 20 * 8 * 1000) / BITS_PER_SECOND;
+/** If the second copy has to be in the other location, commits wait while both of its sites fetch the whole load. */
+const CATCH_UP_MS = Math.ceil((2 * 32e6 * 8 * 1000) / BITS_PER_SECOND);
 const WAIT_MS_MAX = 15_000;
 /** It only ends a setup that hangs. Three of these rings that are built at once on two cores can need ten minutes. */
 const SETUP_MS = 1_200_000;
@@ -77,7 +79,8 @@ const untilDecided: DatabaseStep = async (stage) => {
 const untilHeld: DatabaseStep = async (stage) => {
   const [{ lab, holder: primary, ledger }, sinceMs] = [stage, Date.now()];
   await untilTicket(lab, primary, ({ verdict }) => /DOWN.*min-copies/.test(verdict?.text ?? ''));
-  await commitAt(standbys)(stage);
+  const others = standbys(stage).map((one) => addresses[one as Name]);
+  await ledgerOf(ledger.writes, COMMIT_MS + CATCH_UP_MS).nextCommit(others);
   const own = commitsIn(ledger.writes()).filter(({ address }) => address === addresses[primary]);
   expect(own.filter(({ startMs }) => startMs > sinceMs)).toEqual([]);
 };
