@@ -3,6 +3,7 @@ import type { Wal } from '../documents/notes.ts';
 import { acceptsLoss, mayLackCommits, unansweredSites } from './answers.ts';
 import { meetsFloor } from './data-floor.ts';
 import type { DataFault } from './facts.ts';
+import { isAsynchronous } from './nearby.ts';
 import { newCopyCommand, repairFinding } from './repair.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import type { KeeperFinding, KeeperRound } from './round.ts';
@@ -86,6 +87,9 @@ function faultFinding(round: KeeperRound, { fault, detail }: DataFault): KeeperF
       };
 }
 
-/** A planned move loses nothing even with asynchronous replication, although the connection may break during the shutdown. */
+/**
+ * A planned move loses nothing even with asynchronous replication, although the connection may break during the shutdown.
+ * With `nearby`, each acknowledged commit is at a second site, so the answers show whether one is lacking (`answers.ts`).
+ */
 const isOwedAll = ({ setup, intent }: KeeperRound, { note }: Site): boolean =>
-  setup.maxLagBytes !== null && intent === 'promote' && note?.hasStoppedCleanly === true;
+  isAsynchronous(setup) && intent === 'promote' && note?.hasStoppedCleanly === true;

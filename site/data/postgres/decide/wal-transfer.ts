@@ -4,6 +4,7 @@
  */
 import { sizeText } from '../../../../core/base/byte-size.ts';
 import type { KeeperNote, Wal, WalRequest } from '../documents/notes.ts';
+import { meetsFloor } from './data-floor.ts';
 import type { Data, RunningServer } from './facts.ts';
 import { sitesWithLaterWal } from './judge-data.ts';
 import { unmarked } from './memory.ts';
@@ -36,9 +37,14 @@ const STREAMED_BYTES_MIN = 256 << 10;
 /** The other server may open at any time, so a part of every period is for another attempt to stream. */
 const STREAM_MS = { attempt: 4000, period: 10_000 } as const;
 
-export interface WalSource {
+interface SiteWal {
   readonly site: Site;
   readonly wal: Wal;
+}
+
+export interface WalSource extends SiteWal {
+  /** Further sites with later WAL of the same history. */
+  readonly alternatives: readonly SiteWal[];
 }
 
 /** The site whose WAL this one needs in order to take over; undefined: there is none. */
@@ -56,14 +62,17 @@ export function walSourceFor(
     : objection?.code === 'data-outdated'
       ? sitesWithLaterWal(ring, data.wal)
       : [];
-  const [source] = allowed
+  const [source, ...rest] = allowed
     .flatMap((site) =>
       wanted.includes(site) && site.note?.wal ? { site, wal: site.note.wal } : [],
     )
     .filter(({ wal }) => isLater(wal, data.wal) && includes(wal, data.wal));
-  return source && (!self.isBehind || lastedMs(round, 'stranded') >= STRANDED_MS)
-    ? source
-    : undefined;
+  if (source === undefined || (self.isBehind && lastedMs(round, 'stranded') < STRANDED_MS))
+    return undefined;
+  const alternatives = rest.filter(
+    ({ wal }) => includes(source.wal, wal) || includes(wal, source.wal),
+  );
+  return { ...source, alternatives };
 }
 
 /** An operator who does not know of the transfer might give up commits that are about to arrive. */
@@ -105,11 +114,13 @@ const isSameRequest = (one: WalRequest, other: WalRequest): boolean =>
 
 /** A running standby replays what is stored, and so verifies it. Its WAL receiver must not write to the same files. */
 export function fetchLaterWal(round: FollowerRound, { wal }: Data, source: WalSource): void {
-  const { server, memory } = round;
+  const { server, memory, ring } = round;
   if (server === null) return startStandby(round);
-  // The copy is only as trustworthy as its source, which may itself have returned from a snapshot.
-  memory.isUnproven = true;
-  if (isTryingToStream(round, wal, source) || isStreamingFrom(server, source)) return;
+  // A copy that has missed commits is only as trustworthy as its source, which may itself have returned from a snapshot.
+  // A distant standby that is current has missed none that it had to confirm, and `answers.ts` judges its sources.
+  memory.isUnproven ||= ring === null || ring.self.isBehind || !meetsFloor(wal, ring.floor);
+  const sources = [source, ...source.alternatives];
+  if (isTryingToStream(round, wal, sources) || isStreamingFrom(server, sources)) return;
   if (server.following !== null) return void begin(round, { kind: 'follow', following: null });
   const from = Math.max(wal.end, appendedLsn(round, source));
   if (from >= source.wal.end) return;
@@ -123,19 +134,27 @@ export function fetchLaterWal(round: FollowerRound, { wal }: Data, source: WalSo
 const hostOf = ({ note, address }: Site): string => note?.host ?? address;
 
 /** A stream from an earlier source stays open after that has sent all that it has. */
-const isStreamingFrom = ({ isStreaming, following }: RunningServer, { site }: WalSource): boolean =>
-  isStreaming && (following?.name !== FETCHING_NAME || following.host === hostOf(site));
+const isStreamingFrom = (
+  { isStreaming, following }: RunningServer,
+  sources: readonly SiteWal[],
+): boolean =>
+  isStreaming &&
+  (following?.name !== FETCHING_NAME ||
+    sources.some(({ site }) => following.host === hostOf(site)));
 
-/** The notes are slow, so a larger amount is streamed if the server of the other site allows that. No commit waits for that name. */
-function isTryingToStream(round: FollowerRound, own: Wal, source: WalSource): boolean {
-  const [{ server }, { site, wal }] = [round, source];
-  const following = { host: hostOf(site), name: FETCHING_NAME };
-  const isWorthTrying = site.note?.role === 'standby' && wal.end - own.end > STREAMED_BYTES_MIN;
-  if (!isWorthTrying || lastedMs(round, 'fetching') % STREAM_MS.period >= STREAM_MS.attempt)
-    return false;
+/** The notes are slow, so a larger amount is streamed if a server allows that. Each source gets its turn. No commit waits for that name. */
+function isTryingToStream(round: FollowerRound, own: Wal, sources: readonly SiteWal[]): boolean {
+  const { server } = round;
+  const worthTrying = sources.filter(
+    ({ site, wal }) => site.note?.role === 'standby' && wal.end - own.end > STREAMED_BYTES_MIN,
+  );
+  const forMs = worthTrying.length > 0 ? lastedMs(round, 'fetching') : 0;
+  const next = worthTrying[Math.floor(forMs / STREAM_MS.period) % worthTrying.length];
+  if (next === undefined || forMs % STREAM_MS.period >= STREAM_MS.attempt) return false;
+  const following = { host: hostOf(next.site), name: FETCHING_NAME };
   const { host, name } = server?.following ?? {};
   const isSet = host === following.host && name === following.name;
-  if (server !== null && !isStreamingFrom(server, source) && !isSet)
+  if (server !== null && !isStreamingFrom(server, sources) && !isSet)
     begin(round, { kind: 'follow', following });
   return true;
 }

@@ -13,7 +13,7 @@ export function nearbyKeeper(intent: 'primary' | 'promote', setup = {}) {
   const behind = new Set();
   let [nowMs, outcomes, names] = [0, [], waitingForAll(SITES.map(nameOf))];
   let last = { memory: { ...newKeeperMemory, isUnproven: false }, note: {} };
-  const factsWith = (sites, { data, session, ring, floor }) => {
+  const factsWith = (sites, { data, session, server, ring, floor }) => {
     const senders = SITES.filter((one) => sites[one]?.sender !== null).map((one) => ({
       ...senderOfB,
       pid: SITES.indexOf(one) + 2,
@@ -23,7 +23,13 @@ export function nearbyKeeper(intent: 'primary' | 'promote', setup = {}) {
     }));
     const facts = factsOf(
       intent,
-      { session: { names, senders, ...session }, floor: { lsn: END - 800, ...floor }, data, ring },
+      {
+        session: { names, senders, ...session },
+        floor: { lsn: END - 800, ...floor },
+        data,
+        server,
+        ring,
+      },
       false,
       last.note.question,
     );

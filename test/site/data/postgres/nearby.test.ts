@@ -1,5 +1,6 @@
 /** The keeper at A, with the neighbour B and the distant sites C and D. */
 import { expect, test } from 'vitest';
+import { FETCHING_NAME } from '../../../../site/data/postgres/decide/names.ts';
 import { neighbourToCopy } from '../../../../site/data/postgres/decide/repair.ts';
 import { dead, lagging, nearbyKeeper } from './four-sites-bench.ts';
 import { END, factsOf, keeperWith, walUntil } from './keeper-bench.ts';
@@ -47,6 +48,11 @@ test.each([
   ['one site is lost', { B: dead }, 'lossless'],
   ['one keeper hangs', { B: mute }, 'lossless'],
   ['only one site has later WAL', { B: later }, 'lossless'],
+  [
+    'only the former primary has later WAL, after a clean shutdown',
+    { B: { note: { ...later.note, ownTimeline: 2, hasStoppedCleanly: true } } },
+    'lossless',
+  ],
   ['the second lost site is behind', { B: dead, C: { ...dead, isBehind: true } }, 'lossless'],
   [
     'the last primary has answered',
@@ -84,6 +90,35 @@ test('a fetch continues while it advances, and fails when it does not', () => {
   const advanced = { seconds: 30, data: { wal: walUntil(END + 8) } };
   expect(see(sites, advanced).memory.failure).toBeNull();
   expect(see(sites, advanced).memory.failure).not.toBeNull();
+});
+
+test.each([
+  ['meets the floor', END, true],
+  ['was below the floor', END + 8, false],
+])(
+  'the rest of the WAL is needed only by a site that has missed commits: one that %s',
+  (_, lsn, isPromoted) => {
+    const see = nearbyKeeper('promote');
+    const sites = { B: { note: { wal: walUntil(END + 80) } }, C: later };
+    expect(see(sites, { seconds: 2, floor: { lsn } }).note.walRequest).toBeDefined();
+    const fetched = { data: { wal: later.note.wal }, session: { recordLsn: END + 8 } };
+    const { promotion, note } = see(sites, { ...fetched, floor: { lsn } });
+    expect([promotion?.isLossless, note.walRequest?.site]).toEqual(
+      isPromoted ? [true, undefined] : [undefined, 'B'],
+    );
+  },
+);
+
+test('each site that has much more WAL gets its turn to stream it, and keeps a stream that works', () => {
+  const see = nearbyKeeper('promote', { maxLagBytes: 2 ** 26 });
+  const ahead = (bytes) => ({ note: { role: 'standby', wal: walUntil(END + bytes) } });
+  const sites = { B: ahead(2 ** 21), C: ahead(2 ** 20) };
+  const followedAfter = (seconds, server = {}) =>
+    see(sites, { seconds, server }).actions.find(({ kind }) => kind === 'follow')?.following?.host;
+  expect([1, 10, 10].map((seconds) => followedAfter(seconds))).toEqual(['B', 'C', 'B']);
+  const streaming = { isStreaming: true, following: { host: 'C', name: FETCHING_NAME } };
+  for (const seconds of [1, 5, 5])
+    expect(see(sites, { seconds, server: streaming }).actions).toEqual([]);
 });
 
 test('a site that is present is asked even if it has no note yet, and is given up after a minute', () => {
