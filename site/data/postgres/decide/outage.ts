@@ -3,7 +3,7 @@ import { sizeText } from '../../../../core/base/byte-size.ts';
 import { spanText } from '../../../../core/base/span.ts';
 import { commitWaitOf, HELD_MS_MAX, isReleasePending, isStandbyMissing } from './commit-wait.ts';
 import type { Data, RunningServer, SessionFacts, WalSender } from './facts.ts';
-import { canReleaseCommits, sendersOf } from './replication.ts';
+import { canReleaseCommits, isLockedOut, sendersOf } from './replication.ts';
 import type { Site } from './ring-record.ts';
 import { lastedMs, timeLeftText, type PrimaryRound } from './round.ts';
 import { isMinCopiesPending, minCopiesOf } from './slow-standbys.ts';
@@ -39,7 +39,7 @@ export function outageOfPrimary(
     why !== null
       ? { why }
       : server.session === null
-        ? outageWithoutAnswer(round, server)
+        ? (outageWithoutAnswer(round, server) ?? outageFromNotes(round, data, mayDecide))
         : outageOfCommits(round, server.session, data, mayDecide);
   if (outage !== null || server.session !== null) round.state.isServing = outage === null;
   return outage;
@@ -50,6 +50,18 @@ const outageWithoutAnswer = ({ state }: PrimaryRound, { login }: RunningServer):
   state.isServing === false && login?.kind !== 'refused'
     ? { why: 'the server has not answered yet', staysHere: true }
     : null;
+
+/** A keeper that is locked out cannot see the commits, but the other keepers say whether enough standbys could confirm them. */
+function outageFromNotes(round: PrimaryRound, data: Data, mayDecide: boolean): Outage | null {
+  if (!isLockedOut(round) || round.ring === null) return null;
+  const copies =
+    1 + round.ring.others.filter(({ note, isBehind }) => note?.isStreaming ?? !isBehind).length;
+  if (copies >= minCopiesOf(round)) return null;
+  return {
+    why: `commits wait for a standby, because of min-copies ${String(minCopiesOf(round))}`,
+    staysHere: mayDecide && !couldOthersServe(round, data),
+  };
+}
 
 function outageOfCommits(
   round: PrimaryRound,

@@ -254,7 +254,7 @@ const isBetterOff = (round: PrimaryRound, { isPresent, note }: Site): boolean =>
   isPresent && note?.hasFullVolume !== true && areWritesFailing(round);
 
 /** A server that does not answer at all commits nothing, and its standby is then needed most. */
-const isLockedOut = ({ server }: PrimaryRound): boolean =>
+export const isLockedOut = ({ server }: PrimaryRound): boolean =>
   server?.login?.kind === 'refused' && server.login.forMs >= BLIND_MS;
 
 /** A limit in bytes is halved, so that a lag near the limit does not change the mark all the time. */

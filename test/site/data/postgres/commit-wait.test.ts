@@ -245,6 +245,23 @@ describe('with `min-copies: 2`', () => {
     expect([report.outage, report.summary.awaitsCatchUp]).toEqual([expect.any(String), stays]);
   });
 
+  const idle = { note: { role: 'standby', isStreaming: false } };
+  test.each([
+    ['none streams, and two could serve', { B: idle, C: idle, D: idle }, 'moves'],
+    [
+      'none streams, and one could serve',
+      { B: idle, C: { ...dead, isBehind: true }, D: { ...dead, isBehind: true } },
+      'stays',
+    ],
+    ['one streams', { B: idle, C: idle, D: { note: { isStreaming: true } } }, 'unknown'],
+    ['a current one has no keeper to say so', { B: idle, C: idle, D: { note: null } }, 'unknown'],
+  ])('a keeper that is locked out judges by the other keepers: %s', (_, sites, expected) => {
+    const server = { session: null, login: { kind: 'refused', forMs: 3000, why: 'no entry' } };
+    const { outage, summary } = nearbyKeeper('primary', everywhere)(sites, { data, server }).report;
+    const outcome = summary.awaitsCatchUp ? 'stays' : 'moves';
+    expect(outage === undefined ? 'unknown' : outcome).toBe(expected);
+  });
+
   test('a primary is down already while the agent still promotes it', () => {
     const scene = { data, session: { senders: [] }, facts: { intent: 'promote' } };
     expect(keeperWith('primary')(scene, 0).report.outage).toMatch(/min-copies/);
