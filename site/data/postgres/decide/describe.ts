@@ -41,6 +41,7 @@ export function noteOf(round: KeeperRound): KeeperNote {
     run: setup.run,
     role: server?.role ?? 'stopped',
     ...replicationIn(round),
+    ...(server?.login?.kind === 'refused' && { isLockedOut: true }),
     ...walIn(round),
     ...offerIn(round),
     ...recordsIn(round),
@@ -83,13 +84,17 @@ function replicationIn(
   };
 }
 
-/** The holder needs the WAL of a site that is behind only while it has no primary, in order to clear the mark. */
+/**
+ * The holder needs the WAL of a site that is behind only while it has no primary, in order to clear the mark. WAL that was found at a
+ * start or was fetched counts only after its replay. What a primary has streamed counts at once, as it does for a commit.
+ */
 function isWalWanted(round: KeeperRound): boolean {
-  const { ring, server } = round;
+  const { ring, server, memory } = round;
   if (ring === null) return false;
   const { wal, question } = ring.holder?.note ?? {};
   return ring.self.isBehind
-    ? wal !== undefined && replayLagOf(round) === 0
+    ? wal !== undefined &&
+        (replayLagOf(round) === 0 || (server?.session?.isReplayHeld === true && !memory.isUnproven))
     : question !== undefined || server?.isStreaming !== true;
 }
 

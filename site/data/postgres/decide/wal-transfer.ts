@@ -84,15 +84,17 @@ export function withTransfer(
   const { data, ring, setup } = round;
   if (objection?.code !== 'data-outdated' || source === undefined || 'fault' in data)
     return objection;
-  const bytes = source.wal.end - data.wal.end;
-  const left = `${sizeText(bytes)} of WAL${timeLeftText(round, 'lagging', bytes)}`;
+  const sources = [source, ...source.alternatives];
+  const bytes = Math.max(...sources.map(({ wal }) => wal.end)) - data.wal.end;
+  const sites = sources.map(({ site }) => site.address);
+  const left = `${sites.length > 1 ? 'up to ' : ''}${sizeText(bytes)} of WAL${timeLeftText(round, 'lagging', bytes)}`;
   const choice =
     ring === null || ring.token === null
       ? ''
       : `; only if that does not advance, accept their loss on ${ring.self.address}: geo postgres primary ${setup.ticket} --restored`;
   return {
     ...objection,
-    message: `the keeper is fetching later commits from ${source.site.address}, and still lacks ${left}${choice}`,
+    message: `the keeper is fetching later commits from ${sites.join(' or ')}, and still lacks ${left}${choice}`,
   };
 }
 

@@ -96,6 +96,8 @@ export const KeeperNote = Type.Object({
   walRequest: Type.Optional(WalRequest),
   walChunk: Type.Optional(WalChunk),
   isStreaming: Type.Boolean(),
+  /** The keeper cannot log in, so it may not notice that its standby streams. */
+  isLockedOut: Type.Optional(Type.Boolean()),
   hasStoppedCleanly: Type.Optional(Type.Boolean()),
   /** Its standby cannot follow, or is about to stop, so commits should not wait for it. */
   isLeaving: Type.Boolean(),

@@ -117,6 +117,25 @@ test('a site that is behind fetches the WAL of a holder that has no primary for 
   expect(see({ ...scene, session: { recordLsn: END - 8 } }, 1).note.wal).toBeUndefined();
 });
 
+test.each([
+  ['has followed the primary', true, END],
+  ['has not followed since its start', false, undefined],
+])(
+  'a marked site with a paused replay shows only WAL that was streamed: it %s',
+  (_, hasFollowed, shown) => {
+    const see = keeperWith('standby');
+    if (hasFollowed) see({ note: { role: 'primary' } });
+    const { note } = see({
+      note: { wal: walUntil(END), role: 'standby' },
+      server: alone,
+      self: { isBehind: true },
+      session: { recordLsn: END - 8, isReplayHeld: true },
+      results: { 'ask-primary': {} },
+    });
+    expect(note.wal?.end).toBe(shown);
+  },
+);
+
 test('a site delivers its WAL although its server does not start', () => {
   const walRequest = { site: 'A', timeline: 2, from: END - 100 };
   const walChunk = { ...chunk, request: walRequest };
