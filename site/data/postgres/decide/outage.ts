@@ -3,6 +3,7 @@ import { sizeText } from '../../../../core/base/byte-size.ts';
 import { spanText } from '../../../../core/base/span.ts';
 import { commitWaitOf, HELD_MS_MAX, isReleasePending, isStandbyMissing } from './commit-wait.ts';
 import type { Data, RunningServer, SessionFacts, WalSender } from './facts.ts';
+import { isAwaitedIn, NO_STANDBY, standbyName } from './names.ts';
 import { canReleaseCommits, isLockedOut, sendersOf } from './replication.ts';
 import type { Site } from './ring-record.ts';
 import { lastedMs, timeLeftText, type PrimaryRound } from './round.ts';
@@ -51,12 +52,17 @@ const outageWithoutAnswer = ({ state }: PrimaryRound, { login }: RunningServer):
     ? { why: 'the server has not answered yet', staysHere: true }
     : null;
 
-/** A keeper that is locked out cannot see the commits, but the other keepers say whether enough standbys could confirm them. */
+/** A keeper that is locked out cannot see the commits, but the other keepers say whether the awaited standbys stream. */
 function outageFromNotes(round: PrimaryRound, data: Data, mayDecide: boolean): Outage | null {
-  if (!isLockedOut(round) || round.ring === null) return null;
-  const copies =
-    1 + round.ring.others.filter(({ note, isBehind }) => note?.isStreaming ?? !isBehind).length;
-  if (copies >= minCopiesOf(round)) return null;
+  if (!isLockedOut(round) || minCopiesOf(round) === 1) return null;
+  const [{ names }, { timeline }] = [data.written, latestTimeline(data.wal)];
+  const isMissing = (round.ring?.others ?? []).some(
+    (site) =>
+      isAwaitedIn(names, standbyName(site, timeline)) &&
+      site.note?.isStreaming === false &&
+      site.note.isLockedOut !== true,
+  );
+  if (!isMissing && !isAwaitedIn(names, NO_STANDBY)) return null;
   return {
     why: `commits wait for a standby, because of min-copies ${String(minCopiesOf(round))}`,
     staysHere: mayDecide && !couldOthersServe(round, data),

@@ -162,9 +162,9 @@ function isNeededCopy(round: PrimaryRound, site: Site): boolean {
   const { timeline } = latestTimeline(data.wal);
   const lsnOf = (one: Site): number | undefined =>
     sendersOf(round, one, timeline).find(({ isStreaming }) => isStreaming)?.flushLsn;
-  const others = countedSites(round, ring).filter(
-    (one) => one !== site && (lsnOf(one) ?? -1) >= (lsnOf(site) ?? 0),
-  );
+  const hasAsMuch = (one: Site): boolean =>
+    isLockedOut(round) ? isCompleteByNote(round, one) : (lsnOf(one) ?? -1) >= (lsnOf(site) ?? 0);
+  const others = countedSites(round, ring).filter((one) => one !== site && hasAsMuch(one));
   return others.length + 1 < minCopiesOf(round);
 }
 
@@ -240,12 +240,11 @@ function isPassedOver(round: PrimaryRound, site: Site, data: Data): boolean {
 }
 
 function isWorthWaitingFor(round: PrimaryRound, site: Site): boolean {
-  const [{ server }, { address, isPresent, isRemoved, note }] = [round, site];
+  const [{ server }, { isPresent, isRemoved, note }] = [round, site];
   if (allowedLagOf(round, site) === null && !canReleaseCommits(round)) return true;
   if (isRemoved || note?.isLeaving === true) return false;
   if (isBetterOff(round, site) || isNeededCopy(round, site)) return true;
-  if (server?.session === null)
-    return !isLockedOut(round) || (hasAllCommits(round, address) && note?.isStreaming === true);
+  if (server?.session === null) return !isLockedOut(round) || isCompleteByNote(round, site);
   return isPresent && round.nowMs - (round.state.openedMs ?? round.nowMs) < CONNECT_MS;
 }
 
@@ -256,6 +255,9 @@ const isBetterOff = (round: PrimaryRound, { isPresent, note }: Site): boolean =>
 /** A server that does not answer at all commits nothing, and its standby is then needed most. */
 export const isLockedOut = ({ server }: PrimaryRound): boolean =>
   server?.login?.kind === 'refused' && server.login.forMs >= BLIND_MS;
+
+const isCompleteByNote = (round: PrimaryRound, { address, note }: Site): boolean =>
+  hasAllCommits(round, address) && note?.isStreaming === true;
 
 /** A limit in bytes is halved, so that a lag near the limit does not change the mark all the time. */
 function isNear(round: PrimaryRound, site: Site, { wal }: Data, sender?: WalSender): boolean {

@@ -245,21 +245,32 @@ describe('with `min-copies: 2`', () => {
     expect([report.outage, report.summary.awaitsCatchUp]).toEqual([expect.any(String), stays]);
   });
 
-  const idle = { note: { role: 'standby', isStreaming: false } };
-  test.each([
-    ['none streams, and two could serve', { B: idle, C: idle, D: idle }, 'moves'],
-    [
-      'none streams, and one could serve',
-      { B: idle, C: { ...dead, isBehind: true }, D: { ...dead, isBehind: true } },
-      'stays',
-    ],
-    ['one streams', { B: idle, C: idle, D: { note: { isStreaming: true } } }, 'unknown'],
-    ['a current one has no keeper to say so', { B: idle, C: idle, D: { note: null } }, 'unknown'],
-  ])('a keeper that is locked out judges by the other keepers: %s', (_, sites, expected) => {
+  describe('a keeper that is locked out judges by the other keepers', () => {
     const server = { session: null, login: { kind: 'refused', forMs: 3000, why: 'no entry' } };
-    const { outage, summary } = nearbyKeeper('primary', everywhere)(sites, { data, server }).report;
-    const outcome = summary.awaitsCatchUp ? 'stays' : 'moves';
-    expect(outage === undefined ? 'unknown' : outcome).toBe(expected);
+    const idle = { note: { role: 'standby', isStreaming: false } };
+    const streams = { note: { role: 'standby', isStreaming: true } };
+    const blind = { note: { ...idle.note, isLockedOut: true } };
+
+    test.each([
+      ['none streams', everywhere, [idle, idle, idle], 'moves', ''],
+      ['none streams, and a site is lost', everywhere, [idle, idle, dead], 'moves', ''],
+      ['none streams, and only one could serve', everywhere, [idle, dead, dead], 'stays', ''],
+      ['one streams', everywhere, [idle, dead, streams], 'unknown', 'BC'],
+      ['they are locked out too', everywhere, [blind, blind, blind], 'unknown', ''],
+      ['only the neighbour streams', {}, [streams, idle, idle], 'unknown', 'CD'],
+      ['only the distant sites stream', {}, [idle, streams, streams], 'moves', ''],
+    ])('%s', (_, setup, [B, C, D], expected, marked) => {
+      const see = nearbyKeeper('primary', setup);
+      see({}, { data });
+      const { report, behind } = see({ B, C, D }, { data, server });
+      const outcome = report.summary.awaitsCatchUp ? 'stays' : 'moves';
+      expect([report.outage ? outcome : 'unknown', behind]).toEqual([expected, marked]);
+    });
+
+    test('and says that it is locked out', () => {
+      const flags = [{}, { server }].map((scene) => keeperWith('standby')(scene).note.isLockedOut);
+      expect(flags).toEqual([undefined, true]);
+    });
   });
 
   test('a primary is down already while the agent still promotes it', () => {
