@@ -41,7 +41,6 @@ export function noteOf(round: KeeperRound): KeeperNote {
     run: setup.run,
     role: server?.role ?? 'stopped',
     ...replicationIn(round),
-    ...(server?.login?.kind === 'refused' && { isLockedOut: true }),
     ...walIn(round),
     ...offerIn(round),
     ...recordsIn(round),
@@ -66,7 +65,13 @@ function replicationIn(
   round: KeeperRound,
 ): Pick<
   KeeperNote,
-  'isStreaming' | 'isLeaving' | 'awaits' | 'isNearby' | 'isUnproven' | 'isMinCopiesPending'
+  | 'isStreaming'
+  | 'isLockedOut'
+  | 'isLeaving'
+  | 'awaits'
+  | 'isNearby'
+  | 'isUnproven'
+  | 'isMinCopiesPending'
 > {
   const { server, ring, memory, data } = round;
   return {
@@ -74,6 +79,7 @@ function replicationIn(
     ...(isPrimary(round) &&
       (isMinCopiesPending(round) || !isMinCopiesInFloor(round)) && { isMinCopiesPending: true }),
     isStreaming: server?.isStreaming === true,
+    ...(server?.login?.kind === 'refused' && { isLockedOut: true }),
     isLeaving:
       'fault' in data ||
       (isFollower(round) && round.state.followProblem !== null) ||

@@ -252,19 +252,19 @@ describe('with `min-copies: 2`', () => {
     const blind = { note: { ...idle.note, isLockedOut: true } };
 
     test.each([
-      ['none streams', everywhere, [idle, idle, idle], 'moves', ''],
-      ['none streams, and a site is lost', everywhere, [idle, idle, dead], 'moves', ''],
-      ['none streams, and only one could serve', everywhere, [idle, dead, dead], 'stays', ''],
-      ['one streams', everywhere, [idle, dead, streams], 'unknown', 'BC'],
-      ['they are locked out too', everywhere, [blind, blind, blind], 'unknown', ''],
-      ['only the neighbour streams', {}, [streams, idle, idle], 'unknown', 'CD'],
-      ['only the distant sites stream', {}, [idle, streams, streams], 'moves', ''],
-    ])('%s', (_, setup, [B, C, D], expected, marked) => {
+      ['none streams', everywhere, [idle, idle, idle], ['moves', '']],
+      ['none streams, and a site is lost', everywhere, [idle, idle, dead], ['moves', '']],
+      ['none streams, and only one could serve', everywhere, [idle, dead, dead], ['stays', '']],
+      ['one streams', everywhere, [idle, dead, streams], ['unknown', 'BC']],
+      ['they are locked out too', everywhere, [blind, blind, blind], ['unknown', '']],
+      ['only the neighbour streams', {}, [streams, idle, idle], ['unknown', 'CD']],
+      ['only the distant sites stream', {}, [idle, streams, streams], ['moves', '']],
+    ])('%s', (_, setup, [B, C, D], expected) => {
       const see = nearbyKeeper('primary', setup);
       see({}, { data });
       const { report, behind } = see({ B, C, D }, { data, server });
       const outcome = report.summary.awaitsCatchUp ? 'stays' : 'moves';
-      expect([report.outage ? outcome : 'unknown', behind]).toEqual([expected, marked]);
+      expect([report.outage ? outcome : 'unknown', behind]).toEqual(expected);
     });
 
     test('and says that it is locked out', () => {
