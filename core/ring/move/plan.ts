@@ -13,7 +13,7 @@ import { isOnlyPartOf, requiredOf, untiedHere } from '../readiness/tied-resource
 import { brokenOptional, furtherReason, isUp } from '../report/resource-report.ts';
 import { untriedHandler } from '../report/untried-handler.ts';
 import type { MoveOrder, MoveFacts } from './model.ts';
-import { lossesOfMove, runsAt } from './preparation.ts';
+import { hasFailedAt, lossesOfMove, runsAt } from './preparation.ts';
 import { missingVotes } from './voters.ts';
 
 export interface MovePlan {
@@ -101,6 +101,7 @@ export function moveReadiness(order: Wanted, seen: Omit<Seen, 'timing'>): SiteRe
     address: order.to,
     site: to,
     copy: copyBehind(order.to, [from, to]),
+    isFailoverDue: isFailoverDue(order.from, from),
     hasService: service.length > 0,
     models: [requiredOf(from.kind === 'report' ? from.ticket.resources : [], tiedAt(to))],
     others: [from, ...seen.others.map((one) => one.seen)],
@@ -113,6 +114,12 @@ export function moveReadiness(order: Wanted, seen: Omit<Seen, 'timing'>): SiteRe
     waits: target.waits.length > 0 ? target.waits : missingVotes(order, seen),
   };
 }
+
+/** The service has failed at home, and a current site could take it as soon as no move is under way. */
+const isFailoverDue = (home: string, from: SiteObservation): boolean =>
+  from.kind === 'report' &&
+  hasFailedAt(from.ticket) &&
+  (from.ticket.copies ?? []).some(({ site, isBehind }) => site !== home && !isBehind);
 
 export function planMove(order: MoveOrder, seen: Seen): MovePlan {
   const { from, to } = seen;

@@ -11,19 +11,21 @@ export const runsAt = (
   resource: SiteTicketReport['resources'][number],
 ): boolean => isUp(resource) || (keeper?.awaitsCatchUp === true && resource.state === 'started');
 
-/**
- * The keepers that have to prepare, by the address of their site. A service that is down has nothing to gain from waiting, unless it
- * is starting: no cluster interrupts that.
- */
+/** A service that is down has nothing to gain from waiting, unless it is starting: no cluster interrupts that. */
+export function hasFailedAt(report: SiteTicketReport): boolean {
+  const needed = report.resources.filter(isNeeded);
+  const isDown = needed.some((one) => !runsAt(report, one) && one.isSwitchedOff !== true);
+  return isDown && needed.every(({ state }) => state !== 'starting');
+}
+
+/** The keepers that have to prepare, by the address of their site. */
 export function preparingKeepers(
   order: MoveOrder,
   facts: Pick<MoveFacts, Side>,
 ): readonly (readonly [string, KeeperSummary])[] {
   const { from } = facts;
   if (order.isForced || order.purpose === 'move-on-failure' || from.kind !== 'report') return [];
-  const needed = from.ticket.resources.filter(isNeeded);
-  const isDown = needed.some((one) => !runsAt(from.ticket, one) && one.isSwitchedOff !== true);
-  if (isDown && needed.every(({ state }) => state !== 'starting')) return [];
+  if (hasFailedAt(from.ticket)) return [];
   return (['from', 'to'] as const).flatMap((side) => {
     const seen = facts[side];
     return seen.kind === 'report' && seen.ticket.keeper !== undefined

@@ -50,6 +50,8 @@ export interface Candidate {
   readonly site: SiteObservation;
   /** Its copy of the data; undefined: the ring keeps no record of it. */
   readonly copy: Copy | undefined;
+  /** A move must not wait for this copy to catch up, because that would delay a failover. */
+  readonly isFailoverDue?: boolean;
   /** The ticket has resources at another site. */
   readonly hasService: boolean;
   /** The ticket's resources at each site that shows what the service consists of. */
@@ -115,8 +117,8 @@ function lag({ copy }: Candidate): readonly Obstacle[] {
 }
 
 /** A keeper catches up by itself, for example just after a move, and says so within seconds if it cannot. */
-function catchUpOf({ site, copy }: Candidate): readonly string[] {
-  if (copy?.isBehind !== true || site.kind !== 'report') return [];
+function catchUpOf({ site, copy, isFailoverDue = false }: Candidate): readonly string[] {
+  if (copy?.isBehind !== true || site.kind !== 'report' || isFailoverDue) return [];
   const { keeper, warnings = [] } = site.ticket;
   const isWorking =
     keeper !== undefined &&

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
 import type { MoveOrder } from '../../../../core/ring/move/model.ts';
 import { CLIENTS_MS } from '../../../../core/ring/move/await-clients.ts';
-import { expectedAt } from '../../../../core/ring/move/plan.ts';
+import { expectedAt, moveReadiness } from '../../../../core/ring/move/plan.ts';
 import { lossesOfMove, preparingKeepers } from '../../../../core/ring/move/preparation.ts';
 import { order, PlayedRing } from './played-ring.ts';
 import { newMove, stepMove } from '../../../../core/ring/move/step.ts';
@@ -67,6 +67,42 @@ test.each([
     const site = { kind: 'report', ticket: { resources, keeper: { awaitsCatchUp } } };
     expect(preparingKeepers(order, { from: site, to: site })).toHaveLength(count);
     expect(expectedAt(site, site)).toEqual(expected);
+  },
+);
+
+test.each([
+  ['started', false, 'waits'],
+  ['starting', false, 'waits'],
+  ['failed', true, 'waits'],
+  ['failed', false, 'ends'],
+])(
+  'a move to a site that is behind, with a service that is %s, and a third site that is behind: %s',
+  (state, isBehind, expected) => {
+    const copies = [
+      { site: order.from, isBehind: false },
+      { site: order.to, isBehind: true },
+      { site: 'third', isBehind },
+    ];
+    const siteWith = (resource) => ({
+      kind: 'report',
+      ticket: {
+        resources: [{ id: 'db', state: resource, reason: '' }],
+        obstacles: [],
+        waitingFor: [],
+        keeper: { takeoverMs: 0 },
+        copies,
+      },
+    });
+    const { obstacles, waits } = moveReadiness(order, {
+      holder: { kind: 'site', address: order.from, term: 1 },
+      from: siteWith(state),
+      to: siteWith('stopped'),
+      others: [],
+      quorum: 2,
+    });
+    expect([obstacles.map(({ code }) => code), waits.length]).toEqual(
+      expected === 'ends' ? [['copy-behind'], 0] : [[], 1],
+    );
   },
 );
 
