@@ -39,14 +39,21 @@ export function watchEnforcement(round: PrimaryRound): void {
 export const isMinCopiesPending = (round: PrimaryRound): boolean =>
   minCopiesOf(round) > 1 && round.state.mayBeUnenforced;
 
+/** With `nearby`, a neighbour is given up only when a distant site has all commits, so that site holds up even a commit that it has. */
+function isLateToReplace(round: PrimaryRound, { address }: Site, { flushLsn }: WalSender): boolean {
+  const { sinceMs = round.nowMs, fromLsn = 0 } = standbyAt(round, address).awaited ?? {};
+  return flushLsn < fromLsn && round.nowMs - sinceMs >= HELD_MS_MAX;
+}
+
 /** True: it has held a commit up for longer than a lost standby would. */
 export function isHoldingCommits(round: PrimaryRound, site: Site, sender: WalSender): boolean {
   const { ageMs, senders, isReplay } = commitWaitOf(round);
-  if (ageMs < HELD_MS_MAX || !senders.includes(sender)) return false;
+  const isBlamed = senders.includes(sender);
+  if (ageMs < HELD_MS_MAX || !(isBlamed || isLateToReplace(round, site, sender))) return false;
   const { times, atMs } = standbyAt(round, site.address).slow;
   const agoMs = round.nowMs - atMs;
   const count = agoMs > FORGIVEN_MS ? 1 : times + Number(agoMs > HELD_MS_MAX);
-  const slow = { times: count, atMs: round.nowMs, isReplay };
+  const slow = { times: count, atMs: round.nowMs, isReplay: isBlamed && isReplay };
   noteStandby(round, site.address, { slow, laggedMs: round.nowMs });
   return true;
 }

@@ -69,6 +69,17 @@ test('a standby whose replay holds a commit up is marked, and returns only when 
   expect(see({}, { seconds: 12 }).behind).toBe('');
 });
 
+test('distant sites that are too slow to replace a neighbour do not keep a commit waiting for it', () => {
+  const see = nearbyKeeper('primary');
+  see({});
+  const waiting = { waitingTransaction: 7 };
+  see({ B: at(END, END - 8) }, { seconds: 1, session: waiting });
+  const load = { data: { wal: walUntil(END + 80) }, session: { ...waiting, recordLsn: END + 80 } };
+  const sites = { B: at(END + 80, END - 8) };
+  expect(see(sites, { ...load, seconds: 6 })).toMatchObject({ awaited: 'BCD', behind: '' });
+  expect(see(sites, { ...load, seconds: 3 })).toMatchObject({ names: '', behind: 'CDB' });
+});
+
 test('a replay that crawls is noticed although the oldest commit keeps changing', () => {
   const see = nearbyKeeper('primary', everywhere);
   let step;
