@@ -86,6 +86,22 @@ const queuesOf = (port: string, limits: readonly Limit[]): string[] => [
   }),
 ];
 
+/** The kernel removes the port of a host at some time after its power is cut. A new port gets its limits when it is connected. */
+async function applyLimits(inRouter, addresses: readonly string[], all: readonly Limit[]) {
+  const indexOf = async (port: string) =>
+    new RegExp(`^(\\d+): ${port}@`, 'm').exec((await inRouter(['ip', '-o', 'link'])).stdout)?.[1];
+  for (const address of addresses) {
+    const [port, limits] = [portOf(address), all.filter(({ to }) => to === address)];
+    const index = await indexOf(port);
+    if (index === undefined) continue;
+    await inRouter(['tc', '-batch', '-'], `${queuesOf(port, limits).join('\n')}\n`).catch(
+      async (error: unknown) => {
+        if ((await indexOf(port)) === index) throw error;
+      },
+    );
+  }
+}
+
 /** A set of faults. `apply` puts all that are left into force, and never runs twice at once. */
 function faultsOf<Item>(apply: (items: readonly Item[]) => Promise<unknown>) {
   const groups = new Set<readonly Item[]>();
@@ -126,13 +142,7 @@ export async function startRouter<Name extends string>(
   const cuts = faultsOf<string>((rules) => inRouter(['nft', '-f', '-'], rulesetOf(rules)));
   const cutAll = (all: ReturnType<typeof links>, match: string): Promise<Repair> =>
     cuts.add(all.map(({ from, to }) => `in iifname ${portOf(from)} ip daddr ${to} ${match}`));
-  const limits = faultsOf<Limit>(async (all) => {
-    const { stdout: ports } = await inRouter(['ip', '-brief', 'link']);
-    const powered = [...addresses.values()].filter((to) => ports.includes(`${portOf(to)}@`));
-    const toHost = (address: string) => all.filter(({ to }) => to === address);
-    const lines = powered.flatMap((to) => queuesOf(portOf(to), toHost(to)));
-    await inRouter(['tc', '-batch', '-'], `${lines.join('\n')}\n`);
-  });
+  const limits = faultsOf<Limit>((all) => applyLimits(inRouter, [...addresses.values()], all));
   let line: Promise<Line> | undefined;
   const disturb: Network<Name>['disturb'] = async (senders, receivers, conditions) => {
     const { set } = await (line ??= startLine(pid, seed));
