@@ -115,7 +115,7 @@ export function moveReadiness(order: Wanted, seen: Omit<Seen, 'timing'>): SiteRe
   };
 }
 
-/** The service has failed at home, and a current site could take it as soon as no move is under way. */
+/** The service has failed at home, and another site is current. No failover to it begins while a move is under way. */
 const isFailoverDue = (home: string, from: SiteObservation): boolean =>
   from.kind === 'report' &&
   hasFailedAt(from.ticket) &&
