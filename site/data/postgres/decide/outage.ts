@@ -87,7 +87,8 @@ function outageOfCommits(
   const figures = figuresOf(round, data);
   if (wait.ageMs < limitMs && !isBlocked && !isHopeless) return null;
   const cause = `commits wait for ${waitsFor(round)}`;
-  if (!lacksCopies) {
+  // A keeper that cannot change the setting could not lift `min-copies` either.
+  if (!lacksCopies || !canReleaseCommits(round)) {
     const staysHere = mayDecide && sites.length > 0 && canReleaseCommits(round);
     return { why: cause, figures, forMs: wait.ageMs, staysHere };
   }
