@@ -47,9 +47,13 @@ export function noteFollower(
   round.isEager = true;
 }
 
-/** What an earlier run of the server has shown says nothing about the next one. */
-export function awaitAllAgain(round: HolderRound, { others }: RingRecord): void {
-  for (const { address } of others) noteStandby(round, address, { isExempt: false, awaited: null });
+/** The next primary waits for every site without a mark from its first commit on, whatever an earlier run of the server has shown. */
+export function awaitAllAgain(round: HolderRound, { others }: RingRecord, { wal }: Data): void {
+  for (const { address } of others) {
+    const isAwaited = round.setup.isNearby === true && !standbyAt(round, address).isMarked;
+    const awaited = isAwaited ? { sinceMs: round.nowMs, fromLsn: wal.end } : null;
+    noteStandby(round, address, { isExempt: false, awaited });
+  }
 }
 
 export const currentSites = (round: HolderRound, { others }: RingRecord): readonly Site[] =>

@@ -46,7 +46,7 @@ export function becomePrimary(round: CandidateRound, ring: RingRecord, data: Dat
     !areMarksReady(round, ring)
   )
     return;
-  awaitAllAgain(round, ring);
+  awaitAllAgain(round, ring, data);
   const waiting = waitingOf(round, ring, timeline);
   if (isDirect) return void begin(round, { kind: 'start', waiting, slot: ring.self.slot });
   begin(round, {

@@ -256,6 +256,34 @@ describe('with `min-copies: 2`', () => {
     expect([report.outage, report.summary.awaitsCatchUp]).toEqual([expect.any(String), stays]);
   });
 
+  test('a primary that ignores reloads moves, because lifting the rule would not help', () => {
+    const see = keeperWith('primary');
+    const scene = { data, session: { senders: [] }, note: { minCopies: 2 } };
+    const outcomes = [false, true].map((ignoresReloads) => {
+      const { report } = see({ ...scene, inspection: { ignoresReloads } });
+      return [report.summary.awaitsCatchUp, report.obstacles.at(-1).next];
+    });
+    expect(outcomes).toEqual([
+      [true, 'geo postgres config db min-copies=1'],
+      [undefined, undefined],
+    ]);
+  });
+
+  test.each([
+    ['has the WAL before the promotion', END, 'B'],
+    ['lacks some of it', END - 8, ''],
+  ])('a neighbour that needs a rewind, beside a distant site that %s', (_, flushLsn, behind) => {
+    const see = nearbyKeeper('promote');
+    expect(see({}, { data }).promotion).toBeDefined();
+    const sites = {
+      B: { sender: null, note: { isLeaving: true } },
+      C: { sender: { isStreaming: false, flushLsn } },
+      D: { sender: null },
+    };
+    const load = { data: { ...data, wal: walUntil(END + MB) }, intent: 'primary' };
+    expect(see(sites, load).behind.replace('D', '')).toBe(behind);
+  });
+
   describe('a keeper that is locked out judges by the other keepers', () => {
     const server = { session: null, login: { kind: 'refused', forMs: 3000, why: 'no entry' } };
     const idle = { note: { role: 'standby', isStreaming: false } };

@@ -9,11 +9,11 @@ const nameOf = (site: string) => `${slotName(site)}_2`;
 export const dead = { isPresent: false, isNoteExpected: false, note: null, sender: null };
 
 /** Returns a function that lets the keeper see those sites. Marks and settings take effect in the next step. */
-export function nearbyKeeper(intent: 'primary' | 'promote', setup = {}) {
+export function nearbyKeeper(firstIntent: 'primary' | 'promote', setup = {}) {
   const behind = new Set();
   let [nowMs, outcomes, names] = [0, [], waitingForAll(SITES.map(nameOf))];
   let last = { memory: { ...newKeeperMemory, isUnproven: false }, note: {} };
-  const factsWith = (sites, { data, session, server, ring, floor }) => {
+  const factsWith = (sites, { data, session, server, ring, floor, intent = firstIntent }) => {
     const senders = SITES.filter((one) => sites[one]?.sender !== null).map((one) => ({
       ...senderOfB,
       pid: SITES.indexOf(one) + 2,
