@@ -27,7 +27,7 @@ import {
   type DatabaseSite,
   type DatabaseWorld,
 } from './server.ts';
-import { bytesPerMs, carry, oldestLsnFor, stopCleanly } from './stream.ts';
+import { carry, oldestLsnFor, stopCleanly, transferBytes } from './stream.ts';
 
 export interface SimulatedKeeper {
   readonly pid: number;
@@ -201,8 +201,7 @@ function copyData(
   world.ledger.replace(site, source);
   site.process = null;
   site.disk = { ...site.disk, last: firstRecord(), isCleanPrimary: false, isHalfCopied: true };
-  const transferMs = source.disk.last.lsn / bytesPerMs(source, site);
-  world.ring.time.after(skewed(world.random, 500, 10_000) + transferMs, () => {
+  const end = (): void => {
     const finish = once(world, done, { failure: 'the connection has broken' });
     carry(world, source, site, () => {
       if (!isWorking(keeper) || keeper.last?.memory.running.main?.kind !== 'copy') return;
@@ -211,7 +210,10 @@ function copyData(
       site.disk = { ...site.disk, system, last, ownTimeline: 0, isHalfCopied: false };
       finish({});
     });
-  });
+  };
+  const startMs = skewed(world.random, 500, 10_000);
+  const { lsn: bytes } = source.disk.last;
+  world.ring.time.after(startMs, () => transferBytes(world, source, site, bytes, end));
 }
 
 /** A chunk names the record with which it ends. It has only a few, so that a transfer takes several turns. */

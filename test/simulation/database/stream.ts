@@ -91,10 +91,24 @@ export function carry(
 }
 
 /** A slow link of a site limits what it exchanges with other locations, or with all sites if it has no location. */
-export function bytesPerMs(from: DatabaseSite, to: DatabaseSite): number {
+function bytesPerMs(from: DatabaseSite, to: DatabaseSite): number {
   if (from.location !== undefined && from.location === to.location) return BYTES_PER_MS.near;
   const usual = from.location === to.location ? BYTES_PER_MS.near : BYTES_PER_MS.far;
   return Math.min(usual, ...from.linkLimits, ...to.linkLimits);
+}
+
+/** The rate of the link may change meanwhile. */
+export function transferBytes(
+  world: DatabaseWorld,
+  from: DatabaseSite,
+  to: DatabaseSite,
+  bytes: number,
+  end: () => void,
+): void {
+  const rate = bytesPerMs(from, to);
+  const left = bytes - rate * TICK_MS;
+  if (left <= 0) world.ring.time.after(bytes / rate, end);
+  else world.ring.time.after(TICK_MS, () => transferBytes(world, from, to, left, end));
 }
 
 const DISTANT_LAG_BYTES = 500;
