@@ -187,9 +187,12 @@ function decideOnFailure(turn: Turn, self: SeenMember, facts: SiteFacts): void {
   if (failure === null) return;
   const rankOf = (one: SeenMember): number =>
     ticketIn(one.report, ticket)?.standsWithinMs ?? Number.MAX_SAFE_INTEGER;
+  // A site can look ready and still fail every time, so the sites take turns.
+  const turnOf = ({ address }: SeenMember): number => service.tried?.sites.indexOf(address) ?? -1;
   const site = otherSites(facts)
     .toSorted(
       (a, b) =>
+        turnOf(a) - turnOf(b) ||
         Number(isOutdated(a, facts)) - Number(isOutdated(b, facts)) ||
         missingOptional(a, facts).length - missingOptional(b, facts).length ||
         Number(areNeighbours(b.member, self.member)) -
@@ -259,7 +262,7 @@ function noteEnd(
   if (outcome === 'stayed')
     return update(turn, ticket, { notBeforeMs: turn.context.nowMs + RETRY_MS });
   if (open.purpose === 'move-on-failure' && service !== undefined)
-    return update(turn, ticket, { service: withAttempt(service, turn.context.nowMs) });
+    return update(turn, ticket, { service: withAttempt(service, open.site, turn.context.nowMs) });
   if (outcome === 'succeeded') return;
   update(turn, ticket, { failback: leaveIt(failback) });
   warn(

@@ -22,7 +22,12 @@ export interface ServiceWatch {
   /** null: it is not up here. */
   readonly upSinceMs: number | null;
   /** The moves that this site has tried since it last ran the service for `STABLE_MS`; null: none. */
-  readonly tried: { readonly times: number; readonly lastMs: number } | null;
+  readonly tried: {
+    readonly times: number;
+    readonly lastMs: number;
+    /** Their targets, each once, and the latest last. */
+    readonly sites: readonly string[];
+  } | null;
 }
 
 const STABLE_MS = 600_000;
@@ -118,9 +123,13 @@ function downtime(
   };
 }
 
-export const withAttempt = (watch: ServiceWatch, nowMs: number): ServiceWatch => ({
+export const withAttempt = (watch: ServiceWatch, site: string, nowMs: number): ServiceWatch => ({
   ...watch,
-  tried: { times: (watch.tried?.times ?? 0) + 1, lastMs: nowMs },
+  tried: {
+    times: (watch.tried?.times ?? 0) + 1,
+    lastMs: nowMs,
+    sites: [...(watch.tried?.sites ?? []).filter((one) => one !== site), site],
+  },
 });
 
 function mayTry({ tried, observedAtMs }: ServiceWatch, report: SiteTicketReport): boolean {

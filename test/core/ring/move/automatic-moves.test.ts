@@ -15,12 +15,12 @@ const web = (state: Resource['state'], more: Partial<Resource> = {}) => ({
 });
 const standby = { obstacles: [{ code: 'site-standby', message: 'standby' }] };
 
-/** Gives site 1 a report every 10 s for 20 minutes. Returns the seconds at which it begins a move, which ends with `outcome`. */
-function movesOf(
+/** Gives site 1 a report every 10 s for 20 minutes. Returns the moves that it begins, which end with `outcome`. */
+function wishesOf(
   planAt: (atS: number) => KnowledgePlan,
   settings: Partial<AutomationContext> = {},
   outcome: MoveOutcome = 'returned',
-): number[] {
+) {
   let state = newAutomation;
   const begun = [];
   for (let atS = 0; atS <= 1200; atS += 10) {
@@ -40,7 +40,7 @@ function movesOf(
     ({ state } = step);
     for (const effect of step.effects) {
       if (effect.kind !== 'move') continue;
-      begun.push(atS);
+      begun.push({ atS, ...effect.wish });
       ({ state } = stepAutomation(
         state,
         { kind: 'ended', number: effect.number, outcome, message: '' },
@@ -50,6 +50,10 @@ function movesOf(
   }
   return begun;
 }
+
+/** The seconds at which they begin. */
+const movesOf: (...all: Parameters<typeof wishesOf>) => number[] = (...all) =>
+  wishesOf(...all).map(({ atS }) => atS);
 
 const preferring = (...homes: string[]) =>
   new Map([
@@ -134,6 +138,14 @@ test.each<[string, (atS: number) => KnowledgePlan, number[]]>([
   ],
 ])('move-on-failure with a service that %s', (_, planAt, expected) => {
   expect(movesOf(planAt)).toEqual(expected);
+});
+
+test('the ready sites take turns if the ticket keeps returning, and the neighbour goes first', () => {
+  const members = { ...held(dead).members, 3: { ticket: web('stopped') } };
+  const plan = { sites: 3, arbitrators: 0, locations: ['paris', 'lyon', 'paris'], members };
+  const neighbour = '192.0.2.13';
+  const sites = wishesOf(() => plan).map(({ site }) => site);
+  expect(sites).toEqual([neighbour, other, neighbour, other, neighbour]);
 });
 
 test('a move that was refused does not count as an attempt', () => {
