@@ -155,7 +155,7 @@ export const keeperMutants: readonly Mutant[] = [
     'keeper-stays-without-copies',
     'a primary that cannot replicate stays because of min-copies, although two other sites could serve',
     'primary-that-needs-a-second-copy-cannot-replicate',
-    edit('outage.ts', 'isHopeless && couldOthersServe(round, data)', 'false'),
+    edit('outage.ts', '? !couldOthersServe(round, data)', '? true'),
   ),
   outage(
     'keeper-fetches-no-wal',

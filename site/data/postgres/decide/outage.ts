@@ -87,17 +87,17 @@ function outageOfCommits(
   const figures = figuresOf(round, data);
   if (wait.ageMs < limitMs && !isBlocked && !isHopeless) return null;
   const cause = `commits wait for ${waitsFor(round)}`;
+  const canRelease = canReleaseCommits(round);
+  const isMoveInVain = lacksCopies
+    ? !couldOthersServe(round, data)
+    : sites.length > 0 && canRelease;
+  const outage = { why: cause, figures, forMs: wait.ageMs, staysHere: mayDecide && isMoveInVain };
   // A keeper that cannot change the setting could not lift `min-copies` either.
-  if (!lacksCopies || !canReleaseCommits(round)) {
-    const staysHere = mayDecide && sites.length > 0 && canReleaseCommits(round);
-    return { why: cause, figures, forMs: wait.ageMs, staysHere };
-  }
+  if (!lacksCopies || !canRelease) return outage;
   return {
+    ...outage,
     why: `${cause}, because of min-copies ${String(minCopiesOf(round))}`,
-    figures,
-    forMs: wait.ageMs,
     next: `geo postgres config ${round.setup.ticket} min-copies=${String(Math.min(possible, minCopiesOf(round) - 1))}`,
-    staysHere: mayDecide && !(isHopeless && couldOthersServe(round, data)),
   };
 }
 
@@ -113,12 +113,12 @@ function waitLimitMs({ state }: PrimaryRound, isStandbyKept: boolean): number {
   return state.isServing === false ? KEEP_UP_MS : HELD_MS_MAX;
 }
 
-/** Enough other sites have a standby that is able to follow, but too few reach this server, so the fault is most likely here. */
+/** Enough other sites have a standby, and the fault is most likely here: the setting cannot be changed, or too few of them reach this server. */
 function couldOthersServe(round: PrimaryRound, { wal }: Data): boolean {
   const others = round.ring?.others ?? [];
-  const able = others.filter(
-    ({ isPresent, note }) => isPresent && note?.role === 'standby' && !note.isLeaving,
-  );
+  const standbys = others.filter(({ isPresent, note }) => isPresent && note?.role === 'standby');
+  if (!canReleaseCommits(round)) return standbys.length >= minCopiesOf(round);
+  const able = standbys.filter(({ note }) => note?.isLeaving !== true);
   // A standby that is still catching up would have to fetch the same WAL from any other primary.
   const connected = others.filter(
     (site) => sendersOf(round, site, latestTimeline(wal).timeline).length > 0,

@@ -256,18 +256,18 @@ describe('with `min-copies: 2`', () => {
     expect([report.outage, report.summary.awaitsCatchUp]).toEqual([expect.any(String), stays]);
   });
 
-  test('a primary that ignores reloads moves, because lifting the rule would not help', () => {
-    const see = keeperWith('primary');
-    const scene = { data, session: { senders: [] }, note: { minCopies: 2 } };
-    const outcomes = [false, true].map((ignoresReloads) => {
-      const { report } = see({ ...scene, inspection: { ignoresReloads } });
-      return [report.summary.awaitsCatchUp, report.obstacles.at(-1).next];
-    });
-    expect(outcomes).toEqual([
-      [true, 'geo postgres config db min-copies=1'],
-      [undefined, undefined],
-    ]);
-  });
+  test.each([
+    ['moves if two other sites could serve', { D: dead }, undefined],
+    ['stays if only one could', { C: dead, D: dead }, true],
+  ])(
+    'a primary that ignores reloads %s, and lifting the rule is not advised',
+    (_, sites, stays) => {
+      const scene = { seconds: 11, data, inspection: { ignoresReloads: true } };
+      const { report } = nearbyKeeper('primary', everywhere)(sites, scene);
+      expect(report.obstacles).toEqual([{ code: 'database-stalled', message: expect.any(String) }]);
+      expect(report.summary.awaitsCatchUp).toBe(stays);
+    },
+  );
 
   test.each([
     ['has the WAL before the promotion', END, 'B'],

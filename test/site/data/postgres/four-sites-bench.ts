@@ -13,7 +13,10 @@ export function nearbyKeeper(firstIntent: 'primary' | 'promote', setup = {}) {
   const behind = new Set();
   let [nowMs, outcomes, names] = [0, [], waitingForAll(SITES.map(nameOf))];
   let last = { memory: { ...newKeeperMemory, isUnproven: false }, note: {} };
-  const factsWith = (sites, { data, session, server, ring, floor, intent = firstIntent }) => {
+  const factsWith = (
+    sites,
+    { data, session, server, inspection, ring, floor, intent = firstIntent },
+  ) => {
     const senders = SITES.filter((one) => sites[one]?.sender !== null).map((one) => ({
       ...senderOfB,
       pid: SITES.indexOf(one) + 2,
@@ -28,6 +31,7 @@ export function nearbyKeeper(firstIntent: 'primary' | 'promote', setup = {}) {
         floor: { lsn: END - 800, ...floor },
         data,
         server,
+        inspection,
         ring,
       },
       false,
