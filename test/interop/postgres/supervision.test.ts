@@ -4,6 +4,7 @@ import { PATIENCE } from '../../lab/until.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
+  addresses,
   makeDatabaseHosts,
   needs,
   setUpDatabase,
@@ -99,6 +100,26 @@ describeWith(needs, 'a supervised database', () => {
     await hosts.say(one, `rm ${typo}`);
     await hosts.nextCommit(one);
     await hosts.say(two, `rm ${typo}`);
+    await inSync();
+    await expectNoLoss(hosts, one);
+  });
+
+  test('a keeper that is locked out releases a commit that waits for a paused replay', async () => {
+    const rules = '$(echo /etc/postgresql/*/main/pg_hba.conf)';
+    const reload = 'kill -HUP $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)';
+    await hosts.say(one, `sed -i '1i local all postgres reject' ${rules} && ${reload}`);
+    await replace(one, 'keeper', 'KILL');
+    await untilStatus(hosts, one, /cannot log in/);
+    await hosts.sql(two, 'select pg_wal_replay_pause()');
+    const commit =
+      'set synchronous_commit = remote_apply; select pg_logical_emit_message(true, current_user, current_user::text)';
+    await hosts.say(
+      'client',
+      `timeout 60 psql -h ${addresses[one]} -U app postgres -c '${commit}'`,
+    );
+    await untilStatus(hosts, two, /behind/);
+    await hosts.sql(two, 'select pg_wal_replay_resume()');
+    await hosts.say(one, `sed -i 1d ${rules} && ${reload}`);
     await inSync();
     await expectNoLoss(hosts, one);
   });

@@ -222,6 +222,7 @@ export function observeModel(
       usesSlot: false,
       following: process.following,
       isStreaming: world.ring.time.nowMs() - process.streamedMs < SENDER_TIMEOUT_MS,
+      waitingLsn: isLockedOut && process.isWaiting ? process.commits[0]?.lsn : undefined,
       login: isLockedOut ? refusalOf(world, process) : null,
       session:
         isLockedOut || process.isRecovering || process.shutdown !== null

@@ -2,7 +2,7 @@
 import type { Data, SessionFacts, WalSender } from './facts.ts';
 import type { PrimaryState } from './memory.ts';
 import type { PrimaryRound } from './round.ts';
-import type { WalSample } from './wal-history.ts';
+import { delayMs, type WalSample } from './wal-history.ts';
 
 export interface CommitWait {
   /** Steps observe a commit late, so it may be a little older. */
@@ -17,6 +17,14 @@ const NO_WAIT: CommitWait = { ageMs: 0, senders: [], isReplay: false, isDisk: fa
 
 /** A lost standby holds commits up for this long: its connection times out after 3 s, and a quorum then stores the mark. */
 export const HELD_MS_MAX = 4000;
+
+/** A saturated server is slow, but a commit succeeds within this time. */
+export const STALLED_MS = 10_000;
+
+/** A keeper without a session cannot tell which standby is slow, nor take a mark back, so it waits longer than `HELD_MS_MAX`. */
+export const isStalledByTitle = ({ server, memory, nowMs }: PrimaryRound): boolean =>
+  server?.waitingLsn !== undefined &&
+  delayMs(memory.history, server.waitingLsn - 1, nowMs) >= STALLED_MS;
 
 const [RELEASED_WITHIN_MS, REPLAY_AWAITED_MS] = [400, 10_000];
 

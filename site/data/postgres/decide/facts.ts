@@ -111,6 +111,8 @@ export interface RunningServer {
   readonly isStreaming: boolean;
   /** null: the keeper has no connection, or no answer. */
   readonly session: SessionFacts | null;
+  /** Without a session: the lowest position for which a commit waits, by the titles of the processes. */
+  readonly waitingLsn?: number | undefined;
   /** Why the last attempts to log in have failed; null: the last one has not. A refusal concerns only the keeper. */
   readonly login: {
     readonly kind: 'refused' | 'silent';

@@ -2,10 +2,10 @@
 import { differingSettings, haveSameRules } from '../documents/notes.ts';
 import { namesIn } from '../../../../core/ring/report/named-state.ts';
 import { actionTable } from './actions.ts';
+import { STALLED_MS } from './commit-wait.ts';
 import type { Data, RunningServer } from './facts.ts';
 import { findRepair, newCopyCommand } from './repair.ts';
 import { isAsynchronous } from './nearby.ts';
-import { STALLED_MS } from './outage.ts';
 import { lastedMs, type FollowerRound, type KeeperRound } from './round.ts';
 import { isResting } from './standby.ts';
 import { findVolumeFaultsOfStandby } from './volumes.ts';

@@ -1,7 +1,14 @@
 /** Decides whether the primary could commit now, says why not, and whether a move of the ticket could help. */
 import { sizeText } from '../../../../core/base/byte-size.ts';
 import { spanText } from '../../../../core/base/span.ts';
-import { commitWaitOf, HELD_MS_MAX, isReleasePending, isStandbyMissing } from './commit-wait.ts';
+import {
+  commitWaitOf,
+  HELD_MS_MAX,
+  isReleasePending,
+  isStalledByTitle,
+  isStandbyMissing,
+  STALLED_MS,
+} from './commit-wait.ts';
 import type { Data, RunningServer, SessionFacts, WalSender } from './facts.ts';
 import { isAwaitedIn, NO_STANDBY, standbyName } from './names.ts';
 import { canReleaseCommits, isLockedOut, sendersOf } from './replication.ts';
@@ -11,9 +18,6 @@ import { isMinCopiesPending, minCopiesOf } from './slow-standbys.ts';
 import { outageOfVolumes } from './volumes.ts';
 import { KEEP_UP_MS, stillMs } from './wal-history.ts';
 import { latestTimeline } from './wal.ts';
-
-/** A saturated server is slow, but a commit succeeds within this time. */
-export const STALLED_MS = 10_000;
 
 export interface Outage {
   /** It has no figures, because each change of it is announced to all members. */
@@ -40,7 +44,7 @@ export function outageOfPrimary(
     why !== null
       ? { why }
       : server.session === null
-        ? (outageWithoutAnswer(round, server) ?? outageFromNotes(round, data, mayDecide))
+        ? (outageWithoutAnswer(round, server) ?? outageWhileLockedOut(round, data, mayDecide))
         : outageOfCommits(round, server.session, data, mayDecide);
   if (outage !== null || server.session !== null) round.state.isServing = outage === null;
   return outage;
@@ -52,9 +56,10 @@ const outageWithoutAnswer = ({ state }: PrimaryRound, { login }: RunningServer):
     ? { why: 'the server has not answered yet', staysHere: true }
     : null;
 
-/** A keeper that is locked out cannot see the commits, but the other keepers say whether the awaited standbys stream. */
-function outageFromNotes(round: PrimaryRound, data: Data, mayDecide: boolean): Outage | null {
-  if (!isLockedOut(round) || minCopiesOf(round) === 1) return null;
+/** A keeper that is locked out still sees that a commit waits, and the other keepers say whether the awaited standbys stream. */
+function outageWhileLockedOut(round: PrimaryRound, data: Data, mayDecide: boolean): Outage | null {
+  if (!isLockedOut(round)) return null;
+  const minCopies = minCopiesOf(round);
   const [{ names }, { timeline }] = [data.written, latestTimeline(data.wal)];
   const isMissing = (round.ring?.others ?? []).some(
     (site) =>
@@ -62,10 +67,11 @@ function outageFromNotes(round: PrimaryRound, data: Data, mayDecide: boolean): O
       site.note?.isStreaming === false &&
       site.note.isLockedOut !== true,
   );
-  if (!isMissing && !isAwaitedIn(names, NO_STANDBY)) return null;
+  const lacksCopies = minCopies > 1 && (isMissing || isAwaitedIn(names, NO_STANDBY));
+  if (!lacksCopies && !isStalledByTitle(round)) return null;
   return {
-    why: `commits wait for a standby, because of min-copies ${String(minCopiesOf(round))}`,
-    staysHere: mayDecide && !couldOthersServe(round, data),
+    why: `commits wait for a standby${lacksCopies ? `, because of min-copies ${String(minCopies)}` : ''}`,
+    staysHere: mayDecide && minCopies > 1 && !couldOthersServe(round, data),
   };
 }
 

@@ -7,6 +7,7 @@ import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import type { Data, KeeperFacts, WalSender } from './facts.ts';
 import { type Waiting } from './actions.ts';
+import { isStalledByTitle } from './commit-wait.ts';
 import { isAwaitedIn, NO_STANDBY, standbyName, waitingForAll } from './names.ts';
 import {
   allowedLagOf,
@@ -259,7 +260,11 @@ export const isLockedOut = ({ server }: PrimaryRound): boolean =>
   server?.login?.kind === 'refused' && server.login.forMs >= BLIND_MS;
 
 const isCompleteByNote = (round: PrimaryRound, { address, note }: Site): boolean =>
-  hasAllCommits(round, address) && note?.isStreaming === true;
+  hasAllCommits(round, address) && note?.isStreaming === true && !isGivingUpAll(round);
+
+/** A server whose files do not load may ignore the reload, and the marks would then only prevent a failover. */
+const isGivingUpAll = (round: PrimaryRound): boolean =>
+  isStalledByTitle(round) && (round.inspection?.configError ?? null) === null;
 
 /** A limit in bytes is halved, so that a lag near the limit does not change the mark all the time. */
 function isNear(round: PrimaryRound, site: Site, { wal }: Data, sender?: WalSender): boolean {

@@ -8,6 +8,7 @@ import {
 import { asOwner } from '../../../../core/host/owned-files.ts';
 import { reasonOf } from '../server/failure.ts';
 import {
+  awaitedPositions,
   hasFile,
   postmasterOf,
   processesTitled,
@@ -16,6 +17,7 @@ import {
   type Postmaster,
 } from '../server/server.ts';
 import type { Data, DataFault, KeeperFacts, RunningServer } from '../decide/facts.ts';
+import { lsnOf } from '../decide/wal.ts';
 import { lostProcesses } from '../agent/lost-server.ts';
 import { type Resource, absenceText } from '../agent/resource.ts';
 import type { ArchiveCommands } from './archive.ts';
@@ -328,12 +330,14 @@ function serverFacts(
   progress: Pick<RunningServer, 'isOpen' | 'following' | 'isInCrashRecovery' | 'progress'>,
 ): RunningServer {
   const pid = known ?? 0;
+  const awaited = activity === null && !isStandby ? awaitedPositions(resource, pid) : [];
   return {
     role: isStandby ? 'standby' : 'primary',
     ...progress,
     usesSlot: isStartedWithSlot(pid),
     isStreaming:
       activity?.isStreaming ?? processesTitled(resource, /: walreceiver streaming/, pid).length > 0,
+    ...(awaited.length > 0 && { waitingLsn: Math.min(...awaited.map(lsnOf)) }),
     login: session.login(),
     session: activity && {
       ...activity,

@@ -131,17 +131,26 @@ function hasTitle(pid: number, title: RegExp): boolean {
   return found !== undefined && (found.includes('walsender') || !OF_CLIENT.test(line));
 }
 
+const processesUnder = (server: Server, pid: number): readonly number[] =>
+  childrenOf(pid) ?? (listsChildren() ? [] : processesOf(server));
+
 /** The processes of the server whose titles match. `pid`: its postmaster, which is expensive to find. */
 export function processesTitled(
   server: Server,
   title: RegExp,
   pid: number | undefined = postmasterOf(server)?.pid,
 ): readonly number[] {
-  if (pid === undefined) return [];
-  return (childrenOf(pid) ?? (listsChildren() ? [] : processesOf(server))).filter((one) =>
-    hasTitle(one, title),
-  );
+  return pid === undefined ? [] : processesUnder(server, pid).filter((one) => hasTitle(one, title));
 }
+
+/** It follows the command, so no name that a client has chosen can look like it. */
+const WAITING_COMMIT = / waiting for ([\dA-F]+\/[\dA-F]+)[ \0]*$/;
+
+/** The positions that commits need a standby to confirm. There are none with `update_process_title = off`. */
+export const awaitedPositions = (server: Server, pid: number): readonly string[] =>
+  processesUnder(server, pid).flatMap(
+    (one) => WAITING_COMMIT.exec(processFile(one, 'cmdline'))?.[1] ?? [],
+  );
 
 /** Every process of a server works in its data directory. */
 function isOfServer(pid: string, pgdata: string): boolean {

@@ -135,6 +135,30 @@ describe('a commit whose client has cancelled the wait', () => {
   });
 });
 
+describe('a keeper that is locked out', () => {
+  const login = { kind: 'refused', forMs: 3000, why: 'no entry' };
+  const waiting = { session: null, login, waitingLsn: END };
+
+  test.each([
+    ['marks all standbys', {}, ['BCD', 'moves']],
+    ['marks none that `min-copies` may need', { data: { minCopies: 2 } }, ['', 'moves']],
+    ['marks none if a reload may be ignored', { inspection: { configError: 'x' } }, ['', 'moves']],
+  ])('%s when a commit has waited for 10 s', (_, scene, expected) => {
+    const see = nearbyKeeper('primary', everywhere);
+    const outcomeAfter = (seconds) => {
+      const { behind, report } = see({}, { ...scene, seconds, server: waiting });
+      return [behind, report.outage && (report.summary.awaitsCatchUp ? 'stays' : 'moves')];
+    };
+    expect([outcomeAfter(9), outcomeAfter(2)]).toEqual([['', undefined], expected]);
+  });
+
+  test('keeps the last standby and the ticket with `min-copies: 2`', () => {
+    const scene = { seconds: 11, data: { minCopies: 2 }, server: waiting };
+    const { report, awaited } = nearbyKeeper('primary', everywhere)({ C: dead, D: dead }, scene);
+    expect([awaited.includes('B'), report.summary.awaitsCatchUp]).toEqual([true, true]);
+  });
+});
+
 test('a slow disk is no reason to mark a standby, and lets the ticket move', () => {
   const step = nearbyKeeper('primary', everywhere)(
     {},
