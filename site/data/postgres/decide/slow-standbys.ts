@@ -48,12 +48,19 @@ function isLateToReplace(round: PrimaryRound, { address }: Site, { flushLsn }: W
 /** True: it has held a commit up for longer than a lost standby would. */
 export function isHoldingCommits(round: PrimaryRound, site: Site, sender: WalSender): boolean {
   const { ageMs, senders, isReplay } = commitWaitOf(round);
-  const isBlamed = senders.includes(sender);
-  if (ageMs < HELD_MS_MAX || !(isBlamed || isLateToReplace(round, site, sender))) return false;
-  const { times, atMs } = standbyAt(round, site.address).slow;
+  const { times, atMs, isReplay: wasReplay } = standbyAt(round, site.address).slow;
   const agoMs = round.nowMs - atMs;
+  // The commit may have begun to wait for another site too, which is then the only one that it seems to wait for.
+  const isStillReplaying =
+    wasReplay && agoMs <= ageMs && sender.replayLsn < (round.state.oldestCommit?.lsn ?? 0);
+  const isBlamed = senders.includes(sender) || isStillReplaying;
+  if (ageMs < HELD_MS_MAX || !(isBlamed || isLateToReplace(round, site, sender))) return false;
   const count = agoMs > FORGIVEN_MS ? 1 : times + Number(agoMs > HELD_MS_MAX);
-  const slow = { times: count, atMs: round.nowMs, isReplay: isBlamed && isReplay };
+  const slow = {
+    times: count,
+    atMs: round.nowMs,
+    isReplay: isStillReplaying || (isBlamed && isReplay),
+  };
   noteStandby(round, site.address, { slow, laggedMs: round.nowMs });
   return true;
 }
