@@ -245,7 +245,9 @@ function isPassedOver(round: PrimaryRound, site: Site, data: Data): boolean {
 function isWorthWaitingFor(round: PrimaryRound, site: Site): boolean {
   const [{ server }, { isPresent, isRemoved, note }] = [round, site];
   if (allowedLagOf(round, site) === null && !canReleaseCommits(round)) return true;
-  if (isRemoved || note?.isLeaving === true) return false;
+  // Any other standby that is leaving may need its mark for a rewind or a new copy.
+  if (isRemoved || note?.isLeaving === true)
+    return !isRemoved && note?.isResourceStopped === true && isNeededCopy(round, site);
   if (isBetterOff(round, site) || isNeededCopy(round, site)) return true;
   if (server?.session === null) return !isLockedOut(round) || isCompleteByNote(round, site);
   return isPresent && round.nowMs - (round.state.openedMs ?? round.nowMs) < CONNECT_MS;

@@ -80,6 +80,14 @@ test('distant sites that are too slow to replace a neighbour do not keep a commi
   expect(see(sites, { ...load, seconds: 3 })).toMatchObject({ names: '', behind: 'CDB' });
 });
 
+test('a neighbour whose replay holds a commit up stays blamed when a distant site lacks that commit', () => {
+  const see = nearbyKeeper('primary');
+  see({});
+  const scene = { seconds: 7, session: { waitingTransaction: 7 } };
+  const sites = { B: at(END, END - 8), C: lagging(8), D: lagging(8) };
+  expect(see(sites, scene)).toMatchObject({ names: '', behind: 'CDB' });
+});
+
 test('a replay that crawls is noticed although the oldest commit keeps changing', () => {
   const see = nearbyKeeper('primary', everywhere);
   let step;
@@ -269,6 +277,16 @@ describe('with `min-copies: 2`', () => {
     });
     expect(see({ B: dead, D: dead }, { data })).toMatchObject({ awaited: 'C', behind: 'BD' });
     expect(see({ B: dead, C: dead, D: dead })).toMatchObject({ names: '' });
+  });
+
+  test.each([
+    ['whose resource is stopped stays current', { isResourceStopped: true }, 'CD'],
+    ['that cannot follow is marked for its repair', {}, 'BCD'],
+  ])('the last standby %s', (_, note, behind) => {
+    const see = nearbyKeeper('primary', everywhere);
+    see({ C: dead, D: dead }, { data });
+    const B = { sender: null, note: { isLeaving: true, ...note } };
+    expect([...see({ B, C: dead, D: dead }, { data }).behind].toSorted().join('')).toBe(behind);
   });
 
   test.each([
