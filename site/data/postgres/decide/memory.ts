@@ -28,8 +28,12 @@ export interface StandbyMemory {
   readonly timeline: number;
   /** Commits do not wait for it, although it may be current. */
   readonly isExempt: boolean;
-  /** Since when the setting names it, and the position from which all commits have waited for it. */
-  readonly awaited: { readonly sinceMs: number; readonly fromLsn?: number } | null;
+  /** Since when the setting names it, the position from which all commits have waited for it, and whether it has the earlier ones too. */
+  readonly awaited: {
+    readonly sinceMs: number;
+    readonly fromLsn?: number;
+    readonly isComplete?: boolean;
+  } | null;
   /** A quorum has confirmed to this keeper that the site is current. */
   readonly isConfirmed: boolean;
 }

@@ -22,29 +22,33 @@ export const allowedLagOf = (round: HolderRound, { address }: Site): number | nu
     : null;
 
 /** Whether a site that is current has every acknowledged commit. */
-export function hasAllCommits(round: HolderRound, address: string): boolean {
-  const { awaited, lsn } = standbyAt(round, address);
-  return round.setup.maxLagBytes === null || (lsn ?? 0) >= (awaited?.fromLsn ?? Infinity);
-}
+export const hasAllCommits = (round: HolderRound, address: string): boolean =>
+  round.setup.maxLagBytes === null || standbyAt(round, address).awaited?.isComplete === true;
 
 /** `isAwaited`: the setting in force and the one in the file both name the site. */
 export function noteFollower(
   round: HolderRound,
   { address, note }: Site,
   { wal }: Data,
-  { sender, isAwaited }: { readonly sender: WalSender | undefined; readonly isAwaited: boolean },
+  { senders, isAwaited }: { readonly senders: readonly WalSender[]; readonly isAwaited: boolean },
 ): void {
-  const { awaited, isExempt } = standbyAt(round, address);
+  const { awaited, isExempt, lsn } = standbyAt(round, address);
   // A keeper with another setting or an earlier release would be promoted without asking for the commits that it lacks.
   if (note !== null && note.isNearby !== true) noteStandby(round, address, { timeline: 0 });
-  else if (note !== null && sender !== undefined)
+  else if (note !== null && senders.length > 0)
     noteStandby(round, address, { timeline: latestTimeline(wal).timeline });
   if (!isAwaited || isExempt) return noteStandby(round, address, { awaited: null });
-  if (!round.server?.session || awaited?.fromLsn !== undefined) return;
-  const { sinceMs = round.nowMs } = awaited ?? {};
-  const isEnforced = round.nowMs - sinceMs >= ENFORCED_MS;
-  noteStandby(round, address, { awaited: { sinceMs, ...(isEnforced && { fromLsn: wal.end }) } });
-  round.isEager = true;
+  if (!round.server?.session) return;
+  const { sinceMs = round.nowMs, fromLsn: known } = awaited ?? {};
+  const fromLsn = known ?? (round.nowMs - sinceMs >= ENFORCED_MS ? wal.end : undefined);
+  round.isEager ||= known === undefined;
+  if (fromLsn === undefined) return noteStandby(round, address, { awaited: { sinceMs } });
+  // What it confirms now counts, because it may have returned from a snapshot.
+  const isComplete =
+    senders.length > 0
+      ? senders.every(({ flushLsn }) => flushLsn >= Math.max(fromLsn, lsn ?? 0))
+      : awaited?.isComplete === true;
+  noteStandby(round, address, { awaited: { sinceMs, fromLsn, isComplete } });
 }
 
 /** The next primary waits for every site without a mark from its first commit on, whatever an earlier run of the server has shown. */

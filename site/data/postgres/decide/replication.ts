@@ -96,7 +96,7 @@ export function watchStandbys(
   for (const site of ring.others) {
     const { timeline } = latestTimeline(data.wal);
     noteFollower(round, site, data, {
-      sender: sendersOf(round, site, timeline)[0],
+      senders: sendersOf(round, site, timeline),
       isAwaited:
         !isPassedOver(round, site, data) &&
         isAwaitedIn(data.written.names, standbyName(site, timeline)),
@@ -185,46 +185,44 @@ const isTooSlow = (round: PrimaryRound, site: Site, sender: WalSender): boolean 
   (isHoldingCommits(round, site, sender) || wouldDelayMove(round, site, sender)) &&
   !isNeededCopy(round, site);
 
-/** undefined: no connection is known to be that of the site's standby. */
-function soleSender(round: PrimaryRound, site: Site, data: Data): WalSender | undefined {
+/** undefined: the site has no standby that the primary can rely on. */
+function reliableSender(round: PrimaryRound, site: Site, data: Data): WalSender | undefined {
+  const [maxLagBytes, { wal }] = [allowedLagOf(round, site), data];
   if (hasImpostor(round, site, data)) return undefined;
-  const [sender, second] = sendersOf(round, site, latestTimeline(data.wal).timeline);
+  const [sender, second] = sendersOf(round, site, latestTimeline(wal).timeline);
   if (second !== undefined && lastedMs(round, 'doubled') >= DOUBLED_MS)
     round.warnings.push({
       code: 'standby-name-taken',
       message: `two servers replicate under the name of ${site.address}; stop the copy of that standby, or change its primary_conninfo`,
     });
-  return second !== undefined || site.isRemoved || site.note?.isLeaving === true
-    ? undefined
-    : sender;
-}
-
-function canRelyOn(round: PrimaryRound, site: Site, { wal }: Data, sender: WalSender): boolean {
-  const maxLagBytes = allowedLagOf(round, site);
+  if (
+    sender === undefined ||
+    second !== undefined ||
+    site.isRemoved ||
+    site.note?.isLeaving === true
+  )
+    return undefined;
   const isUsable =
     maxLagBytes === null
       ? sender.isStreaming && round.server?.session?.isCommitSafe === true
       : wal.end - sender.flushLsn <= maxLagBytes;
-  return !isTooSlow(round, site, sender) && isUsable;
+  return !isTooSlow(round, site, sender) && isUsable ? sender : undefined;
 }
 
 function needsMark(round: PrimaryRound, ring: RingRecord, site: Site, data: Data): boolean {
   const { address } = site;
-  const sender = soleSender(round, site, data);
-  const isReliable = sender !== undefined && canRelyOn(round, site, data, sender);
+  const sender = reliableSender(round, site, data);
   // With `nearby`, it is enough that commits have waited for one of the current sites.
   const isMissed =
     round.setup.isNearby === true
       ? currentSites(round, ring).every((one) => isPassedOver(round, one, data))
       : mayHaveMissedCommits(round, site, data);
-  const confirmed = standbyAt(round, address).lsn ?? 0;
   // A standby that confirms less than before has returned from a snapshot.
-  if (isMissed || (isReliable && sender.flushLsn < confirmed))
+  if (isMissed || (sender?.flushLsn ?? Infinity) < (standbyAt(round, address).lsn ?? 0))
     noteStandby(round, address, { isTainted: true });
-  else if (sender !== undefined && sender.flushLsn > confirmed)
-    noteStandby(round, address, { lsn: sender.flushLsn });
+  else if (sender !== undefined) noteStandby(round, address, { lsn: sender.flushLsn });
   if (site.isBehind || standbyAt(round, address).isTainted) return true;
-  return !isReliable && !isWorthWaitingFor(round, site);
+  return sender === undefined && !isWorthWaitingFor(round, site);
 }
 
 const mayHaveMissedCommits = (round: PrimaryRound, site: Site, data: Data): boolean =>
@@ -278,8 +276,7 @@ function isNear(round: PrimaryRound, site: Site, { wal }: Data, sender?: WalSend
 
 function hasJoined(round: PrimaryRound, site: Site, data: Data): boolean {
   const [{ nowMs }, { address }] = [round, site];
-  const sole = soleSender(round, site, data);
-  const sender = sole && canRelyOn(round, site, data, sole) ? sole : undefined;
+  const sender = reliableSender(round, site, data);
   const before = standbyAt(round, address);
   const isJoining = (isNear(round, site, data, sender) || before.isJoining) && sender !== undefined;
   const enforcedSinceMs =

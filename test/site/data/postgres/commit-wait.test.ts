@@ -312,19 +312,24 @@ describe('with `min-copies: 2`', () => {
   );
 
   test.each([
-    ['has the WAL before the promotion', END, 'B'],
-    ['lacks some of it', END - 8, ''],
-  ])('a neighbour that needs a rewind, beside a distant site that %s', (_, flushLsn, behind) => {
-    const see = nearbyKeeper('promote');
-    expect(see({}, { data }).promotion).toBeDefined();
-    const sites = {
-      B: { sender: null, note: { isLeaving: true } },
-      C: { sender: { isStreaming: false, flushLsn } },
-      D: { sender: null },
-    };
-    const load = { data: { ...data, wal: walUntil(END + MB) }, intent: 'primary' };
-    expect(see(sites, load).behind.replace('D', '')).toBe(behind);
-  });
+    ['has the WAL before the promotion', END, END, 'B'],
+    ['lacks some of it', END - 8, END - 8, ''],
+    ['has lost some of it since', END, END - 8, ''],
+  ])(
+    'a neighbour that needs a rewind, beside a distant site that %s',
+    (_, first, flushLsn, behind) => {
+      const see = nearbyKeeper('promote');
+      expect(see({}, { data }).promotion).toBeDefined();
+      const sites = {
+        B: { sender: null, note: { isLeaving: true } },
+        C: { sender: { isStreaming: false, flushLsn } },
+        D: { sender: null },
+      };
+      const load = { data: { ...data, wal: walUntil(END + MB) }, intent: 'primary' };
+      see({ ...sites, B: dead, C: { sender: { isStreaming: false, flushLsn: first } } }, load);
+      expect(see(sites, load).behind.replace('D', '')).toBe(behind);
+    },
+  );
 
   describe('a keeper that is locked out judges by the other keepers', () => {
     const server = { session: null, login: { kind: 'refused', forMs: 3000, why: 'no entry' } };
