@@ -213,7 +213,7 @@ function copyData(
   };
   const startMs = skewed(world.random, 500, 10_000);
   const { lsn: bytes } = source.disk.last;
-  world.ring.time.after(startMs, () => transferBytes(world, source, site, bytes, end));
+  world.ring.time.after(startMs, () => transferBytes(world, [source, site], bytes, end));
 }
 
 /** A chunk names the record with which it ends. It has only a few, so that a transfer takes several turns. */

@@ -100,15 +100,14 @@ function bytesPerMs(from: DatabaseSite, to: DatabaseSite): number {
 /** The rate of the link may change meanwhile. */
 export function transferBytes(
   world: DatabaseWorld,
-  from: DatabaseSite,
-  to: DatabaseSite,
+  [from, to]: readonly [DatabaseSite, DatabaseSite],
   bytes: number,
   end: () => void,
 ): void {
   const rate = bytesPerMs(from, to);
   const left = bytes - rate * TICK_MS;
   if (left <= 0) world.ring.time.after(bytes / rate, end);
-  else world.ring.time.after(TICK_MS, () => transferBytes(world, from, to, left, end));
+  else world.ring.time.after(TICK_MS, () => transferBytes(world, [from, to], left, end));
 }
 
 const DISTANT_LAG_BYTES = 500;

@@ -32,15 +32,24 @@ export function noteFollower(
   { wal }: Data,
   { senders, isAwaited }: { readonly senders: readonly WalSender[]; readonly isAwaited: boolean },
 ): void {
-  const { awaited, isExempt, lsn } = standbyAt(round, address);
   // A keeper with another setting or an earlier release would be promoted without asking for the commits that it lacks.
   if (note !== null && note.isNearby !== true) noteStandby(round, address, { timeline: 0 });
   else if (note !== null && senders.length > 0)
     noteStandby(round, address, { timeline: latestTimeline(wal).timeline });
-  if (!isAwaited || isExempt) return noteStandby(round, address, { awaited: null });
-  if (!round.server?.session) return;
+  if (!isAwaited || standbyAt(round, address).isExempt)
+    noteStandby(round, address, { awaited: null });
+  else if (round.server?.session) noteAwaited(round, address, wal.end, senders);
+}
+
+function noteAwaited(
+  round: HolderRound,
+  address: string,
+  endLsn: number,
+  senders: readonly WalSender[],
+): void {
+  const { awaited, lsn } = standbyAt(round, address);
   const { sinceMs = round.nowMs, fromLsn: known } = awaited ?? {};
-  const fromLsn = known ?? (round.nowMs - sinceMs >= ENFORCED_MS ? wal.end : undefined);
+  const fromLsn = known ?? (round.nowMs - sinceMs >= ENFORCED_MS ? endLsn : undefined);
   round.isEager ||= known === undefined;
   if (fromLsn === undefined) return noteStandby(round, address, { awaited: { sinceMs } });
   // What it confirms now counts, because it may have returned from a snapshot.

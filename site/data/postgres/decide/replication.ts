@@ -212,10 +212,10 @@ function reliableSender(round: PrimaryRound, site: Site, data: Data): WalSender 
 function needsMark(round: PrimaryRound, ring: RingRecord, site: Site, data: Data): boolean {
   const { address } = site;
   const sender = reliableSender(round, site, data);
-  // With `nearby`, it is enough that commits have waited for one of the current sites.
+  // With `nearby`, it is enough that commits have waited for one of the current sites, or for this one while its mark is being cleared.
   const isMissed =
     round.setup.isNearby === true
-      ? currentSites(round, ring).every((one) => isPassedOver(round, one, data))
+      ? [site, ...currentSites(round, ring)].every((one) => isPassedOver(round, one, data))
       : mayHaveMissedCommits(round, site, data);
   // A standby that confirms less than before has returned from a snapshot.
   if (isMissed || (sender?.flushLsn ?? Infinity) < (standbyAt(round, address).lsn ?? 0))

@@ -11,6 +11,7 @@ export const dead = { isPresent: false, isNoteExpected: false, note: null, sende
 /** Returns a function that lets the keeper see those sites. Marks and settings take effect in the next step. */
 export function nearbyKeeper(firstIntent: 'primary' | 'promote', setup = {}) {
   const behind = new Set();
+  let open = [];
   let [nowMs, outcomes, names] = [0, [], waitingForAll(SITES.map(nameOf))];
   let last = { memory: { ...newKeeperMemory, isUnproven: false }, note: {} };
   const factsWith = (
@@ -56,7 +57,7 @@ export function nearbyKeeper(firstIntent: 'primary' | 'promote', setup = {}) {
       setup: { ...facts.setup, maxLagBytes: 100, isNearby: true, ...setup },
     };
   };
-  return (sites = {}, { seconds = 5, hasQuorum = true, ...scene } = {}) => {
+  return (sites = {}, { seconds = 5, hasQuorum = true, isStoring = false, ...scene } = {}) => {
     let promotion;
     for (const endMs = nowMs + 1000 * seconds; nowMs < endMs && !promotion; nowMs += 100) {
       last = stepKeeper(last.memory, {
@@ -65,11 +66,16 @@ export function nearbyKeeper(firstIntent: 'primary' | 'promote', setup = {}) {
         outcomes,
         ...factsWith(sites, scene),
       });
-      outcomes = last.actions.map((action) => ({
+      // With `isStoring`, the ring has not answered yet.
+      const isOpen = ({ wanted }) => isStoring && wanted?.site !== undefined;
+      const actions = [...open, ...last.actions];
+      open = actions.filter(isOpen);
+      const ended = actions.filter((one) => !isOpen(one));
+      outcomes = ended.map((action) => ({
         action,
         failure: action.wanted && !hasQuorum ? 'no quorum' : undefined,
       }));
-      for (const { kind, wanted, waiting } of last.actions) {
+      for (const { kind, wanted, waiting } of ended) {
         if (kind === 'wait-for') ({ names } = waiting);
         if (wanted?.site && hasQuorum)
           behind[wanted.kind === 'behind' ? 'add' : 'delete'](wanted.site);

@@ -35,6 +35,15 @@ test('a lost neighbour is marked only when a distant site has all commits, and r
   expect(see()).toMatchObject({ awaited: 'B', behind: '' });
 });
 
+test('the only standby is not marked again if the ring is slow to clear its mark', () => {
+  const see = nearbyKeeper('primary');
+  expect(see({ B: dead, C: dead, D: dead }).behind).toHaveLength(3);
+  const sites = { C: dead, D: dead };
+  see(sites, { isStoring: true });
+  const marks = Array.from({ length: 10 }, () => see(sites, { seconds: 0.1 }).behind);
+  expect(marks.filter((one) => one.includes('B'))).toEqual([]);
+});
+
 test('if all standbys are lost, the neighbour is marked last', () => {
   const see = nearbyKeeper('primary');
   see({ C: lagging(8), D: lagging(8) });
