@@ -6,6 +6,7 @@ import type { KnownHolder, MoveFacts, MoveState, StartProgress } from './model.t
 import { named } from './plan.ts';
 import { end, setStepMessage, stay, type Decision } from './progress.ts';
 import { byOthers } from './return-home.ts';
+import { DOWN_MS_MAX } from './service-watch.ts';
 import { isOverdue, tooLong, trouble, turnBack, watchTarget } from './turn-back.ts';
 
 /** If no resource is expected to run, the cluster gets this much time to start some. */
@@ -50,10 +51,23 @@ export function awaitStart(before: MoveState, facts: MoveFacts): Decision {
     `waiting for ${idle.length === 0 ? 'the cluster of that site' : resourceText(idle)}`,
   );
   if (isOverdue(updated, facts)) return tooLong(updated, facts);
-  if (failed.length === 0) return stay({ ...updated, troubleSinceMs: null });
+  if (failed.length === 0) return watchCommits(updated, to.ticket, facts);
   // The failed attempt counts too. A second one may take as long, and the return would have to wait for it.
   const reason = `${state.order.to} cannot run ${resourceText(failed)}`;
   return trouble(updated, facts, reason, starting.sinceMs);
+}
+
+/** A holder passes on a database that cannot commit, but not during a move. The move therefore turns back after the same time. */
+function watchCommits(state: MoveState, target: SiteTicketReport, facts: MoveFacts): Decision {
+  const { obstacles, keeper, resources } = target;
+  const stall = obstacles.find(({ code }) => code === 'database-stalled');
+  const isAdvancing =
+    keeper?.awaitsCatchUp === true || resources.some((one) => one.state === 'starting');
+  if (stall === undefined || isAdvancing) return stay({ ...state, troubleSinceMs: null });
+  const troubleSinceMs = state.troubleSinceMs ?? facts.nowMs;
+  return facts.nowMs < troubleSinceMs + DOWN_MS_MAX
+    ? stay({ ...state, troubleSinceMs })
+    : turnBack(state, facts, `at ${state.order.to}, ${stall.message}`);
 }
 
 const startProgress = (

@@ -33,7 +33,7 @@ export interface ServiceWatch {
 const STABLE_MS = 600_000;
 /** The pause doubles with each move, or two broken sites would pass the ticket back and forth all the time. */
 const PAUSE_MS = { first: 60_000, max: 3_600_000 } as const;
-const DOWN_MS_MAX = 30_000;
+export const DOWN_MS_MAX = 30_000;
 /** A service keeps crashing if it fails this often within `STABLE_MS`. */
 const FAILURES_MAX = 3;
 

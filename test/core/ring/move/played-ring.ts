@@ -61,6 +61,7 @@ export interface PlayedSite {
   stoppingSteps: number;
   state: 'started' | 'starting' | 'stopping' | 'stopped' | 'failed';
   obstacles: SiteTicketReport['obstacles'];
+  keeper?: SiteTicketReport['keeper'];
   /** Further resources, whose state does not change. */
   others: SiteTicketReport['resources'];
 }
@@ -151,7 +152,7 @@ export class PlayedRing {
   private seen(side: Side): SiteObservation {
     const { isUp, isMute, isUnseen, isOlder, isStandby, policy, state, obstacles, ...site } =
       this.sites[side];
-    const { isStuck, isFinal } = site;
+    const { isStuck, isFinal, keeper } = site;
     if (!isUp) return { kind: 'silent', reason: 'no connection' };
     if (isMute) return { kind: 'mute', reason: 'a booth daemon' };
     const isHeldHere = this.holder === side && this.revokingSide !== side;
@@ -175,7 +176,16 @@ export class PlayedRing {
     const copies = [{ site: 'A', isBehind: this.isHomeBehind }];
     return {
       kind: 'report',
-      ticket: { ticket: 't', isHeldHere, resources, waitingFor, obstacles, copies, ...standby },
+      ticket: {
+        ticket: 't',
+        isHeldHere,
+        resources,
+        waitingFor,
+        obstacles,
+        copies,
+        keeper,
+        ...standby,
+      },
     };
   }
 

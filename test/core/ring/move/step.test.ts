@@ -311,6 +311,20 @@ describe('a move', () => {
   });
 
   test.each([
+    ['for 25 s is awaited', 25_000, false, false],
+    ['for 35 s turns the move back', 35_000, false, true],
+    ['until a standby has caught up is awaited', 35_000, true, false],
+  ])('a database at the target that cannot commit %s', (_, spanMs, awaitsCatchUp, isBack) => {
+    const ring = new PlayedRing();
+    ring.sites.to.unpromotedSteps = Infinity;
+    ring.run('start');
+    const obstacles = [{ code: 'database-stalled', message: 'its disk is full' }];
+    Object.assign(ring.sites.to, { obstacles, keeper: { awaitsCatchUp } });
+    for (const end = ring.nowMs + spanMs; ring.nowMs <= end;) ring.step();
+    expect(ring.state.returning !== null).toBe(isBack);
+  });
+
+  test.each([
     ['start', []],
     ['standby', ['standby B', 'revoke B', 'grant B']],
     ['revoke', ['standby B', 'revoke B', 'grant B']],
