@@ -314,7 +314,8 @@ function act(scene: AgentsScene, service: Service, action: string, agent: Agent)
   const goOn = (hasSucceeded: boolean): void => {
     if (!hasSucceeded) end(OCF.generic);
     // The demote has ended, even if another agent that waited for it has gone on to stop the service.
-    else if (action === 'demote' && service.role !== 'promoted') end(OCF.success);
+    else if (action === 'demote' && service.role !== 'promoted')
+      endLowering(scene, service, action, agent);
     else act(scene, service, action, agent);
   };
   if (action === 'monitor') return end(monitor(scene, service));
@@ -326,6 +327,21 @@ function act(scene: AgentsScene, service: Service, action: string, agent: Agent)
     abandon(scene, service, agent);
   const isAbove = action === 'stop' ? service.role !== 'stopped' : service.role === 'promoted';
   if ((action === 'stop' || action === 'demote') && isAbove) return lower(scene, service, goOn);
-  if (action === 'stop') scene.settings().model?.lower(action)();
+  if (action === 'stop' || action === 'demote') return endLowering(scene, service, action, agent);
+  end(OCF.success);
+}
+
+/** The agent of a model does its work also if the service has been killed, so its demote leaves a standby. */
+function endLowering(
+  scene: AgentsScene,
+  service: Service,
+  action: 'demote' | 'stop',
+  { end }: Agent,
+): void {
+  const { model } = scene.settings();
+  if (model !== undefined && service.role === 'stopped') {
+    model.lower(action)();
+    if (action === 'demote') service.role = 'started';
+  }
   end(OCF.success);
 }
