@@ -26,7 +26,13 @@ import {
   type HolderRound,
   type PrimaryRound,
 } from './round.ts';
-import { isFastEnough, isHoldingCommits, knowsMinCopies, minCopiesOf } from './slow-standbys.ts';
+import {
+  confirmableLsn,
+  isFastEnough,
+  isHoldingCommits,
+  knowsMinCopies,
+  minCopiesOf,
+} from './slow-standbys.ts';
 import { areWritesFailing } from './volumes.ts';
 import { keepsUp } from './wal-history.ts';
 import { latestTimeline } from './wal.ts';
@@ -162,7 +168,11 @@ function isNeededCopy(round: PrimaryRound, site: Site): boolean {
   if (ring === null || 'fault' in data) return false;
   const { timeline } = latestTimeline(data.wal);
   const lsnOf = (one: Site): number | undefined =>
-    sendersOf(round, one, timeline).find(({ isStreaming }) => isStreaming)?.flushLsn;
+    confirmableLsn(
+      round,
+      one,
+      sendersOf(round, one, timeline).find(({ isStreaming }) => isStreaming),
+    );
   const hasAsMuch = (one: Site): boolean =>
     isLockedOut(round) ? isCompleteByNote(round, one) : (lsnOf(one) ?? -1) >= (lsnOf(site) ?? 0);
   const others = countedSites(round, ring).filter((one) => one !== site && hasAsMuch(one));

@@ -65,12 +65,22 @@ export function isHoldingCommits(round: PrimaryRound, site: Site, sender: WalSen
   return true;
 }
 
+/** How far the standby could confirm commits. Its replay counts if commits have lately waited for that. */
+export function confirmableLsn(
+  round: PrimaryRound,
+  { address }: Site,
+  sender?: WalSender,
+): number | undefined {
+  const { isReplay, atMs } = standbyAt(round, address).slow;
+  return isReplay && round.nowMs - atMs <= FORGIVEN_MS ? sender?.replayLsn : sender?.flushLsn;
+}
+
 /** Call it in every step while the site is marked. True: commits could wait for it again without a noticeable delay. */
-export function isFastEnough(round: PrimaryRound, { address }: Site, sender?: WalSender): boolean {
-  const { memory, nowMs } = round;
+export function isFastEnough(round: PrimaryRound, site: Site, sender?: WalSender): boolean {
+  const [{ memory, nowMs }, { address }] = [round, site];
   const { slow, laggedMs } = standbyAt(round, address);
   const isRecent = nowMs - slow.atMs <= FORGIVEN_MS;
-  const lsn = isRecent && slow.isReplay ? sender?.replayLsn : sender?.flushLsn;
+  const lsn = confirmableLsn(round, site, sender);
   if (lsn === undefined || !keepsUp(memory.history, lsn, nowMs)) {
     noteStandby(round, address, { laggedMs: nowMs });
     return false;

@@ -392,6 +392,14 @@ describe('with `min-copies: 2`', () => {
     expect(steps.at(-1).awaited).toBe('B');
   });
 
+  test('a paused replay is not awaited again because its standby has received the most WAL', () => {
+    const see = nearbyKeeper('primary', everywhere);
+    const sites = { C: at(END, END - 80), D: dead };
+    const session = { waitingTransaction: 7 };
+    expect(see(sites, { seconds: 6, data, session }).awaited).toBe('B');
+    expect(see({ ...sites, C: at(END + 8, END - 80) }, { seconds: 1, data }).awaited).toBe('B');
+  });
+
   test('the standby with the most WAL is the one that stays', () => {
     expect(underLoad(everywhere, data)({ B: 6, C: 12, D: 9 }, 9).awaited).toContain('B');
   });
