@@ -101,6 +101,8 @@ export interface MoveState {
   /** Whether this move has requested a revoke at the site, and whether it was confirmed. */
   readonly revokes: Readonly<Record<Side, 'none' | 'asked' | 'done'>>;
   /** This move has put the ticket into standby at home, and not ended that yet. */
+  /** The keeper at home has been expected to prepare for the move. */
+  readonly isPreparing?: boolean;
   readonly isInStandby: boolean;
   /** Both sites know hand-overs, so any revoke is an operator's, and ends the move (R25). */
   readonly handsOver: boolean;

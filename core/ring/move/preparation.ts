@@ -3,7 +3,7 @@ import type { KeeperSummary } from '../member/keeper-report.ts';
 import type { SiteReadiness } from '../readiness/site-readiness.ts';
 import type { SiteTicketReport } from '../report/member-report.ts';
 import { isNeeded, isUp } from '../report/resource-report.ts';
-import type { MoveFacts, MoveOrder, Side } from './model.ts';
+import type { MoveFacts, MoveOrder, MoveState, Side } from './model.ts';
 
 /** A primary whose commits only wait for its standbys still runs, and a move must treat it so. */
 export const runsAt = (
@@ -34,7 +34,18 @@ export function preparingKeepers(
   });
 }
 
-export function preparationOf(order: MoveOrder, facts: Pick<MoveFacts, Side>): SiteReadiness {
+export const mustHomePrepare = (order: MoveOrder, facts: Pick<MoveFacts, Side>): boolean =>
+  preparingKeepers(order, facts).some(([site]) => site === order.from);
+
+/** If the service fails or its keeper falls silent meanwhile, the move ends. Its target may lag far behind, and a failover chooses a site that does not. */
+export function preparationOf(
+  { order, isPreparing }: MoveState,
+  facts: Pick<MoveFacts, Side>,
+): SiteReadiness {
+  if (isPreparing === true && !mustHomePrepare(order, facts)) {
+    const message = `the service at ${order.from} has failed or its keeper does not report, so the move cannot be prepared; see geo status ${order.ticket}, and repeat the move if it is still needed`;
+    return { obstacles: [{ code: 'move-not-prepared', message }], waits: [] };
+  }
   const all = preparingKeepers(order, facts).map(([site, { preparation }]) => {
     const { state, text } =
       preparation?.move === order.id

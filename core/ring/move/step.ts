@@ -23,7 +23,7 @@ import {
   unstoppable,
 } from './plan.ts';
 import { isUnseen } from '../report/member-report.ts';
-import { preparationOf } from './preparation.ts';
+import { mustHomePrepare, preparationOf } from './preparation.ts';
 import {
   ask,
   end,
@@ -115,13 +115,14 @@ function withAnswer(state: MoveState, answer: Answer): MoveState {
 /** Waits, while the service still runs, until the ring could grant the ticket to the target at once. */
 function check(state: MoveState, facts: MoveFacts): Decision {
   const plan = planMove(state.order, facts);
-  const { obstacles, waits } = isReady(plan) ? preparationOf(state.order, facts) : plan;
+  const { obstacles, waits } = isReady(plan) ? preparationOf(state, facts) : plan;
   const { holder, from, to } = facts;
   if (obstacles.length > 0 || holder.kind !== 'site') {
     return end(state, facts, 'stayed', obstacleText(obstacles, state.order.purpose));
   }
+  const isPreparing = state.isPreparing === true || mustHomePrepare(state.order, facts);
   const updated = setStepMessage(
-    state,
+    { ...state, isPreparing },
     waits.length === 0 ? '' : `waiting, because ${waits.join('; ')}`,
   );
   if (waits.length > 0) return isOverdue(updated, facts) ? tooLong(updated, facts) : stay(updated);

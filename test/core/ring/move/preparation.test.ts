@@ -48,6 +48,21 @@ test.each<[Preparation, Partial<MoveOrder>]>([
 });
 
 test.each([
+  ['has failed before the move is moved at once', 0, { state: 'failed' }, 'succeeded'],
+  ['has no keeper before the move is moved at once', 0, { keeper: undefined }, 'succeeded'],
+  ['fails during the preparation ends the move', 3, { state: 'failed' }, 'stayed'],
+  ['loses its keeper during the preparation ends the move', 3, { keeper: undefined }, 'stayed'],
+])('a service that %s', (_, steps, fault, outcome) => {
+  const ring = new PlayedRing();
+  ring.sites.from.keeper = { database: { role: 'primary' }, takeoverMs: 0 };
+  for (let step = 0; step < steps; step += 1) ring.step();
+  Object.assign(ring.sites.from, fault);
+  ring.step();
+  expect(ring.asked.length > 0).toBe(outcome === 'succeeded');
+  expect(ring.run()).toMatchObject({ outcome });
+});
+
+test.each([
   ['starting', 1],
   ['failed', 0],
   ['stopped', 0],
