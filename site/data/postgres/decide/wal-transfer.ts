@@ -28,8 +28,8 @@ import { includes, isLater, latestTimeline } from './wal.ts';
 
 /** A promotion that succeeds needs less time, and its standbys then stream, which is much faster. */
 const STRANDED_MS = 10_000;
-/** A holder that lacks only a little WAL gets this time to fetch it, before it offers the ticket to the other sites. */
-const CATCH_UP_MS = 5000;
+/** A holder that lacks only a little WAL gets this time to fetch it, before it offers the ticket to the other sites. A distant one is expected to lag. */
+const CATCH_UP_MS = { usual: 5000, nearby: 30_000 } as const;
 /** If the stored parts have not added up to a whole record by then, the transfer begins again after the last one. */
 const APPENDED_KEPT_MS = 10_000;
 
@@ -99,16 +99,20 @@ export function withTransfer(
 }
 
 /**
- * Call it while the holder lacks WAL. True: that is likely to end sooner than a move of the ticket would. With `nearby`, the first commit
- * at any other site would wait for the same WAL to arrive here, so the fetch may last as long as it advances (`progress.ts`).
+ * Call it while the holder lacks WAL. True: that is likely to end sooner than a move of the ticket would. If no source runs a server that
+ * could take over, the fetch of `nearby` may last as long as it advances (`progress.ts`).
  */
 export function isCatchingUp(round: FollowerRound, source: WalSource | undefined): boolean {
   const { data, setup } = round;
   if (source === undefined || 'fault' in data) return false;
-  const leftBytes = source.wal.end - data.wal.end;
-  return setup.isNearby === true && round.intent === 'promote'
-    ? leftBytes <= 2 * Math.max(NEAR_BYTES, setup.maxLagBytes ?? 0)
-    : leftBytes <= 2 * NEAR_BYTES && lastedMs(round, 'outdated') < CATCH_UP_MS;
+  const [leftBytes, forMs] = [source.wal.end - data.wal.end, lastedMs(round, 'outdated')];
+  if (setup.isNearby !== true || round.intent !== 'promote')
+    return leftBytes <= 2 * NEAR_BYTES && forMs < CATCH_UP_MS.usual;
+  const hasRival = [source, ...source.alternatives].some(
+    ({ site }) => site.note?.role === 'standby',
+  );
+  const isInTime = forMs < CATCH_UP_MS.nearby || !hasRival;
+  return isInTime && leftBytes <= 2 * Math.max(NEAR_BYTES, setup.maxLagBytes ?? 0);
 }
 
 const isSameRequest = (one: WalRequest, other: WalRequest): boolean =>

@@ -92,9 +92,17 @@ test.each([
   expect(promotion?.loss !== undefined).toBe(expected === 'lossy');
 });
 
-test('a fetch continues while it advances, and fails when it does not', () => {
+test('a fetch from a site that could take over ends after 30 s, although it advances', () => {
   const see = nearbyKeeper('promote');
   const sites = { C: dead, D: { note: { wal: walUntil(END + 80) } } };
+  expect(see(sites, { seconds: 25 }).report.summary.declines).toBeUndefined();
+  const advanced = { seconds: 10, data: { wal: walUntil(END + 8) } };
+  expect(see(sites, advanced).report.summary.declines).toBe(true);
+});
+
+test('a fetch from a stopped server continues while it advances, and fails when it does not', () => {
+  const see = nearbyKeeper('promote');
+  const sites = { C: dead, D: { note: { role: 'stopped', wal: walUntil(END + 80) } } };
   expect(see(sites, { seconds: 30 }).memory.failure).toBeNull();
   const advanced = { seconds: 30, data: { wal: walUntil(END + 8) } };
   expect(see(sites, advanced).memory.failure).toBeNull();
