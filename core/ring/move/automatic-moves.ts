@@ -4,6 +4,7 @@ import { areNeighbours } from '../config/locations.ts';
 import type { Failback } from '../config/preferred-site.ts';
 import type { RingKnowledge, SeenMember } from '../readiness/reachability.ts';
 import {
+  hasCurrentReport,
   isOutdated,
   missingOptional,
   observationOf,
@@ -220,8 +221,8 @@ function couldMove(purpose: AutomaticPurpose, target: SeenMember, facts: SiteFac
     holder,
     ticket: { ticket, mode, term },
   } = facts;
-  const isMoving = ring.present.some(({ report }) =>
-    report?.moves?.some((move) => move.ticket === ticket),
+  const isMoving = ring.present.some(
+    (one) => hasCurrentReport(one) && one.report?.moves?.some((move) => move.ticket === ticket),
   );
   if (holder === null || isMoving) return false;
   const others = ring.seen.filter((one) => one !== holder && one !== target);

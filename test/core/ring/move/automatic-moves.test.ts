@@ -148,6 +148,15 @@ test('the ready sites take turns if the ticket keeps returning, and the neighbou
   expect(sites).toEqual([neighbour, other, neighbour, other, neighbour]);
 });
 
+test.each([
+  ['reports it', {}, []],
+  ['answers only over UDP since it last reported it', { ...unreachable, udp: 'both' }, [0]],
+])('a failed service, and a move whose member %s', (_, latest, expected) => {
+  const report = { moves: [{ ticket: TICKET, from: other, to: self, doing: '' }] };
+  const members = { ...held(dead).members, 3: { report, latest } };
+  expect(movesOf(() => ({ members })).slice(0, 1)).toEqual(expected);
+});
+
 test('a move that was refused does not count as an attempt', () => {
   expect(movesOf(() => held(dead), {}, 'stayed').slice(0, 2)).toEqual([0, 10]);
 });
