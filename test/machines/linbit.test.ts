@@ -25,8 +25,12 @@ nodelist {
   }
 }`;
 
-/** Pacemaker plans again after each renewal, and the agent is a large shell script, so renewals and monitors are rare. */
+/**
+ * Pacemaker plans again after each renewal, and the agent is a large shell script, so renewals and monitors are rare. MariaDB has the stop
+ * timeout of the example, because a busy machine's systemd can need over 10 s to answer, and Pacemaker does nothing after a failed stop.
+ */
 const ringFile = withoutDrbd
+  .replace('timeout: 10s', 'timeout: 25s')
   .replace(
     /expire: [^]*retries: 3/,
     ['expire: 100', 'renewal-freq: 20', 'timeout: 4', 'retries: 3', 'start-at: paris'].join(

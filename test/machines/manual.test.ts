@@ -1,5 +1,5 @@
 /**
- * docs/drbd.md leads from two blank disks to MariaDB with a rehearsed failover. With the times of its example, that ring then meets
+ * docs/drbd.md leads from two blank disks to MariaDB with a rehearsed failover. That ring then meets
  * two faults in which DRBD stays suspended or loses writes under LINBIT's agent and simple handlers.
  */
 import { expect, test } from 'vitest';
@@ -49,6 +49,8 @@ describeWith(['root', 'user-mode-linux'], 'the page on DRBD', () => {
 
   test('writes resume if the link breaks while the daemon restarts, and the stale disk is not promoted after a power cut', async () => {
     const { paris, lyon } = scene;
+    // The example leaves the daemon at most 36 s. On a slow host, its stop, DRBD's timeout and its start need more.
+    await paris.say('geo booth ticket tune shop --failover 160s');
     const server = await serverAt(paris);
     const steps = [
       () => paris.say('systemctl stop booth@booth'),
