@@ -1,13 +1,16 @@
-/** A site whose cluster is too slow for all tickets of its ring: what the log, `geo check`, a grant and a move say. */
+/**
+ * A site whose cluster is too slow for all tickets of its ring: what the log, `geo check`, a grant and a move say. At its limit, a renewal
+ * has only about a second before the revokes must begin, so the site loses tickets on a busy machine.
+ */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { describeWith } from '../support/requirements.ts';
-import { waitUntil } from '../support/wait-until.ts';
-import { giveMemory } from './forged-peer.ts';
-import { TICKET } from './member-process.ts';
-import { grantAt } from './raw-client.ts';
-import { makeRing } from './ring.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { giveMemory } from '../../processes/forged-peer.ts';
+import { TICKET } from '../../processes/member-process.ts';
+import { grantAt } from '../../processes/raw-client.ts';
+import { makeRing } from '../../processes/ring.ts';
 
 const others = Array.from({ length: 23 }, (_, index) => `other-${String(index)}`);
 const timing = ['expire = 10', 'timeout = 1', 'retries = 3'];
