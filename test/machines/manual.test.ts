@@ -51,6 +51,13 @@ describeWith(['root', 'user-mode-linux'], 'the page on DRBD', () => {
     const { paris, lyon } = scene;
     // The example leaves the daemon at most 36 s. On a slow host, its stop, DRBD's timeout and its start need more.
     await paris.say('geo booth ticket tune shop --failover 160s');
+    // While no daemon answers, the keeper goes by the last deadline that it has heard.
+    await until('the keeper to learn of the longer lease', async () => {
+      const text = await paris.say('echo $(cat /run/geobooth-drbd/r0@stops) $(cat /proc/uptime)');
+      const [stopsAtMs, uptimeS] = text.split(' ').map(Number);
+      expect(stopsAtMs - uptimeS * 1000).toBeGreaterThan(55_000);
+      return true;
+    });
     const server = await serverAt(paris);
     const steps = [
       () => paris.say('systemctl stop booth@booth'),
