@@ -32,7 +32,7 @@ export const databaseTroubles = {
   },
   'disks-differ': {
     severity: 'error',
-    means: '`drbdadm verify` has found blocks that differ between the two disks',
+    means: 'DRBD counts blocks that differ between the two disks, usually after `drbdadm verify`',
   },
   'writes-stalled': {
     severity: 'error',

@@ -7,7 +7,13 @@ import type { KeeperFacts, KeeperMemory } from './facts.ts';
 import { failedDisk, progressText } from './refusal.ts';
 import { isRefused, keepsRefusing, needsOperator } from './repair.ts';
 import { floorWithout, type KeeperNote } from './ring-record.ts';
-import { isInSync, isPeerCurrent, type DrbdState } from './state.ts';
+import {
+  countsDifference,
+  isInSync,
+  isPeerCurrent,
+  isVersionNine,
+  type DrbdState,
+} from './state.ts';
 
 /** Storing a mark takes less. */
 const SUSPENDED_MS = 2000;
@@ -40,7 +46,7 @@ export function describe(
       // DRBD needs no preparation, but a move waits until both keepers have said so.
       ...(move === null ? {} : { preparation: { move, state: 'done', text: 'is prepared' } }),
       setUp: `geo drbd protect ${ticket} ${resource}`,
-      note: JSON.stringify(noteOf(memory, facts)),
+      note: JSON.stringify(noteOf(memory, facts, refusal)),
     },
     ...(outage === null ? {} : { outage, faultEpochMs: outageStart(memory, facts) }),
     servesWithoutKeeper: true,
@@ -54,14 +60,20 @@ export function describe(
   };
 }
 
-const noteOf = ({ repair }: KeeperMemory, { drbd, ring, isProven }: KeeperFacts): KeeperNote => ({
+const noteOf = (
+  { repair }: KeeperMemory,
+  { drbd, ring, isProven }: KeeperFacts,
+  refusal: Obstacle | null,
+): KeeperNote => ({
   serves: drbd?.isPrimary === true && drbd.disk === 'UpToDate',
   isSource:
+    refusal === null &&
     (drbd?.disk === 'UpToDate' || drbd?.disk === 'Consistent') &&
     ring !== null &&
     ring.token !== null &&
     ring.floor !== floorWithout(ring.self.address),
   isCurrent: drbd?.link === 'connected' && drbd.disk === 'UpToDate',
+  differs: drbd !== null && countsDifference(drbd),
   isRefused: isRefused(repair),
   isProven,
 });
@@ -93,14 +105,26 @@ function stall(outage: string | null, { drbd, resource }: KeeperFacts): Obstacle
   return { code: 'writes-stalled', message };
 }
 
-/** Only `drbdadm verify` finds that. Either disk may be the bad one. */
-const difference = ({ drbd, resource }: KeeperFacts): Obstacle | null =>
-  drbd?.isPrimary === false && isInSync(drbd) && drbd.outOfSyncBytes > 0
-    ? {
-        code: 'disks-differ',
-        message: `${sizeText(drbd.outOfSyncBytes)} of ${resource} differ between the two disks; if that of the holder is right, run "drbdadm disconnect ${resource}" here, and DRBD copies them`,
-      }
-    : null;
+const differs = (drbd: DrbdState, { ring }: KeeperFacts): boolean =>
+  countsDifference(drbd) ||
+  (isInSync(drbd) && ring?.others.some(({ note }) => note?.differs) === true);
+
+/** DRBD 9 can forget the difference in a reconnect. DRBD 8.4 copies those blocks then, but only from a primary. */
+function copyCommand({ isPeerPrimary }: DrbdState, version: string): string {
+  if (isVersionNine(version)) return 'drbdadm invalidate --reset-bitmap=no';
+  return isPeerPrimary ? 'drbdadm disconnect' : 'drbdadm invalidate';
+}
+
+/** Usually `drbdadm verify` has found it. Either disk may be the bad one. */
+function difference(facts: KeeperFacts): Obstacle | null {
+  const { drbd, resource, version } = facts;
+  if (drbd === null || drbd.isPrimary || !differs(drbd, facts)) return null;
+  const amount = drbd.outOfSyncBytes > 0 ? sizeText(drbd.outOfSyncBytes) : 'some blocks';
+  return {
+    code: 'disks-differ',
+    message: `${amount} of ${resource} differ between the two disks; if that of the other site is right, run "${copyCommand(drbd, version)} ${resource}" here, and DRBD copies them`,
+  };
+}
 
 const splitBrain = ({ resource, ticket }: KeeperFacts): Obstacle => ({
   code: 'copy-unusable',
@@ -143,8 +167,14 @@ function unsafeSettings(facts: KeeperFacts): readonly Obstacle[] {
 }
 
 function warningsOf(facts: KeeperFacts): Obstacle[] {
-  const { drbd, failures, ring, ticket, resource } = facts;
+  const { drbd, failures, ring, ticket, resource, weakSetting } = facts;
   const warnings = failures.map((message): Obstacle => ({ code: 'keeper-failing', message }));
+  if (weakSetting !== null && facts.misconfiguration === null)
+    warnings.push({
+      code: 'database-misconfigured',
+      message: `${resource} can lose an acknowledged write if its disk and its link fail together; ${weakSetting}`,
+      next: `geo drbd protect ${ticket} ${resource}`,
+    });
   if (drbd?.isPrimary === true && drbd.hasData && drbd.disk === 'Diskless')
     warnings.push(failedDisk(facts, ', so the service depends on the disk of the other site'));
   for (const { address, hasNoKeeper } of ring?.token === null ? [] : (ring?.others ?? []))
@@ -156,10 +186,11 @@ function warningsOf(facts: KeeperFacts): Obstacle[] {
   return warnings;
 }
 
-function replicasOf({ drbd, ring }: KeeperFacts, isUnusable: boolean): KeeperReport['replicas'] {
+function replicasOf(facts: KeeperFacts, isUnusable: boolean): KeeperReport['replicas'] {
+  const { drbd, ring } = facts;
   if (ring === null || drbd === null) return [];
   if (isUnusable) return [{ site: ring.self.address, state: 'unusable', lagBytes: null }];
-  if (ring.token === null) return [];
+  if (ring.token === null || differs(drbd, facts)) return [];
   const isResyncing = drbd.link === 'connected' && drbd.peerDisk !== 'Diskless';
   const state = isPeerCurrent(drbd) ? 'sync' : isResyncing ? 'catching-up' : 'absent';
   const lagBytes = state === 'sync' ? 0 : drbd.outOfSyncBytes || null;

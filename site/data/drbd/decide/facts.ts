@@ -36,6 +36,8 @@ export interface KeeperFacts extends DiskHistory {
   readonly isFenceAsked: boolean;
   /** Why DRBD could acknowledge writes that the peer lacks, without asking first; null: its settings are safe. */
   readonly misconfiguration: string | null;
+  /** The same for a setting that matters only if a disk and the link fail together. It does not prevent a failover. */
+  readonly weakSetting: string | null;
   /** Why DRBD could not run the handler, such as a file that `drbdadm` cannot read. */
   readonly unreadable: string | null;
   /** `geo drbd release` has begun, so the agent no longer promotes DRBD. */
@@ -70,6 +72,12 @@ export interface Waiting {
   readonly afterEpochMs: number;
 }
 
+/**
+ * A standby of DRBD 9 that loses its primary calls its disk `Consistent` for a moment. `connected`: the last round saw a confirmed disk
+ * with its link. `consistent`: every round since then has seen it in that state, without a link.
+ */
+export type Passage = 'connected' | 'consistent' | null;
+
 export interface KeeperMemory {
   /** The sites whose marks a quorum has confirmed under `token`, and that the keeper has not asked to clear since. */
   readonly marked: readonly string[];
@@ -77,6 +85,7 @@ export interface KeeperMemory {
   /** When the resources begin to stop, as the daemon has last said; null: there is no such time. */
   readonly stopsAtMs: number | null;
   readonly waiting: Waiting | null;
+  readonly passage: Passage;
   /** The time of the last round; null: there was none. */
   readonly roundEpochMs: number | null;
   readonly repair: RepairMemory;
@@ -88,6 +97,7 @@ export const newMemory = (stopsAtMs: number | null): KeeperMemory => ({
   token: null,
   stopsAtMs,
   waiting: null,
+  passage: null,
   roundEpochMs: null,
   repair: {
     connectAtMs: null,

@@ -7,10 +7,12 @@ import { NO_FLOOR } from '../../../../core/ring/wire/floor.ts';
 export interface KeeperNote {
   /** It is the primary, on a disk of its own. */
   readonly serves: boolean;
-  /** It holds the ticket, and its disk is attached and has not failed while the service ran on. */
+  /** It holds the ticket, and the service may run on its own disk. DRBD 9 lets even an older disk overwrite one that offers to discard. */
   readonly isSource: boolean;
   /** It is connected, and its disk is up to date. */
   readonly isCurrent: boolean;
+  /** See `countsDifference`. */
+  readonly differs: boolean;
   /** DRBD keeps dropping the connection, as it does in a split brain. */
   readonly isRefused: boolean;
   /** See `KeeperFacts`. */
@@ -59,11 +61,12 @@ export const floorWithout = (address: string | null): string =>
     .slice(0, NO_FLOOR.length);
 
 function noteIn(text: string): KeeperNote {
-  const { serves, isSource, isCurrent, isRefused, isProven } = parseJsonObject(text);
+  const { serves, isSource, isCurrent, differs, isRefused, isProven } = parseJsonObject(text);
   return {
     serves: serves === true,
     isSource: isSource === true,
     isCurrent: isCurrent === true,
+    differs: differs === true,
     isRefused: isRefused === true,
     isProven: isProven === true,
   };

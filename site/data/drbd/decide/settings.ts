@@ -1,4 +1,5 @@
 /** Checks the settings of a DRBD resource, and edits the file that defines it. */
+import type { KeeperFacts } from './facts.ts';
 
 /** What DRBD would use, or uses. An option occurs once for each volume. */
 export type Settings = readonly (readonly [option: string, value: string])[];
@@ -10,6 +11,8 @@ export const NAME_FORM = /^(?!all$)[\w.+][\w.+-]*$/;
 
 export const TWO_SITES = 'DRBD needs a ring with exactly two sites';
 
+const NO_DATA = 'on-no-data-accessible';
+
 /** From `drbdadm --dry-run up`, which has merged the section `common`. It prints no defaults. */
 export function configuredSettings(commands: string): Settings {
   const found = [...commands.matchAll(/ --([\w-]+)(?:=(\S+))?/g)].map(
@@ -17,6 +20,7 @@ export function configuredSettings(commands: string): Settings {
   );
   const defaults: Settings = [
     ['fencing', 'dont-care'],
+    [NO_DATA, 'io-error'],
     ...(isNine(commands) ? [['auto-promote', 'yes'] as const] : []),
   ];
   return [...found, ...defaults.filter(([option]) => !found.some(([one]) => one === option))];
@@ -62,25 +66,31 @@ const SAFE: readonly (readonly [option: string, section: string, ...values: stri
   ['on-congestion', 'net', 'block'],
   // After pass_on, DRBD keeps a failed disk, and never resynchronises it.
   ['on-io-error', 'disk', 'detach', 'call-local-io-error'],
+  // If the disk fails while the link is dead, io-error acknowledges the writes that only this disk has.
+  [NO_DATA, 'options', 'suspend-io'],
   // The other policies choose the victim of a split brain without knowing which side has acknowledged its writes.
   ['after-sb-0pri', 'net', 'disconnect', 'discard-zero-changes'],
   ['after-sb-1pri', 'net', 'disconnect', 'consensus'],
   ['after-sb-2pri', 'net', 'disconnect'],
-  // These two are new in DRBD 9. Opening the device must not promote it, and two hosts lose their quorum with each other.
+  // With violently, a resync changes the data below a running service.
+  ['rr-conflict', 'net', 'disconnect', 'retry-connect', 'call-pri-lost', 'auto-discard'],
+  // The others are new in DRBD 9. Opening the device must not promote it, and two hosts lose their quorum with each other.
   ['auto-promote', 'options', 'no'],
   ['quorum', 'options', 'off'],
+  // A forced demotion tells the service that its suspended writes have succeeded.
+  ['on-suspended-primary-outdated', 'options', 'disconnect'],
 ];
 
-export const faultsIn = (settings: Settings, isVersionNine: boolean): readonly Fault[] =>
+export const faultsIn = (settings: Settings, hasNetFencing: boolean): readonly Fault[] =>
   SAFE.flatMap(([option, section, ...values]) => {
     const [, found] = settings.find(([one, is]) => one === option && !values.includes(is)) ?? [];
     if (found === undefined) return [];
     return {
-      section: option === 'fencing' && isVersionNine ? 'net' : section,
+      section: option === 'fencing' && hasNetFencing ? 'net' : section,
       option,
       value: values[0] ?? '',
       found,
-      isOwn: option === 'fencing' || option === 'auto-promote',
+      isOwn: ['fencing', 'auto-promote', NO_DATA].includes(option),
     };
   });
 
@@ -108,6 +118,15 @@ export const lineText = ({ section, option, value }: Line): string =>
 
 export const faultText = (fault: Fault): string =>
   `${fault.option} is ${fault.found}, and must be: ${lineText(fault)}`;
+
+/** Releases before 0.14.0 did not add `NO_DATA`, and an upgrade must not end their failover. */
+export function faultTexts(
+  faults: readonly Fault[],
+): Pick<KeeperFacts, 'misconfiguration' | 'weakSetting'> {
+  const first = (isWeak: boolean): string | null =>
+    faults.filter(({ option }) => (option === NO_DATA) === isWeak).map(faultText)[0] ?? null;
+  return { misconfiguration: first(false), weakSetting: first(true) };
+}
 
 const MARK = ' # added by geobooth';
 

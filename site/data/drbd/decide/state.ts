@@ -6,7 +6,10 @@ export type Disk = (typeof DISKS)[number];
 
 export interface DrbdState {
   readonly isPrimary: boolean;
-  /** Why writes wait, such as `fencing`; null: they do not. */
+  readonly isPeerPrimary: boolean;
+  /** The number by which DRBD 9 knows the peer; null: the resource has no connection. */
+  readonly peerId: string | null;
+  /** Why the writes of a primary wait, such as `fencing`; null: they do not. */
   readonly suspension: string | null;
   /** `alone`: DRBD does not even try to connect. */
   readonly link: 'alone' | 'waiting' | 'connected';
@@ -37,6 +40,8 @@ export interface Volume {
 
 type Fields = ReadonlyMap<string, string>;
 
+const NO_FIELDS: Fields = new Map();
+
 function objectsIn(text: string, kind: string): readonly Fields[] {
   const lines = text.split('\n').filter((line) => line.startsWith(`exists ${kind} `));
   const pairOf = ([, key = '', value = '']: RegExpMatchArray): [string, string] => [key, value];
@@ -57,6 +62,12 @@ const isBlank = (device: Fields, peer: Fields): boolean =>
     ? sum([peer], 'out-of-sync') >= sum([device], 'size')
     : device.get('size') === '0' && sum([device], 'read', 'written') === 0);
 
+/** After a forced demotion, DRBD 9 calls the secondary suspended until it connects. */
+function suspensionOf(resource: Fields): string | null {
+  const suspended = resource.get('suspended') ?? 'no';
+  return suspended === 'no' || resource.get('role') !== 'Primary' ? null : suspended;
+}
+
 /** null: the resource is down. Output that is cut short says nothing, so it throws. */
 export function stateIn(text: string): DrbdState | null {
   if (!/^exists -$/m.test(text)) throw new Error('the output of drbdsetup is incomplete');
@@ -64,14 +75,15 @@ export function stateIn(text: string): DrbdState | null {
   const isPrimary = resource?.get('role') === 'Primary';
   const allPeers = objectsIn(text, 'peer-device');
   const peerOf = (device: Fields): Fields =>
-    allPeers.find((one) => one.get('volume') === device.get('volume')) ?? new Map();
+    allPeers.find((one) => one.get('volume') === device.get('volume')) ?? NO_FIELDS;
   const all = objectsIn(text, 'device');
   // A volume that is added to a running primary is not in use until it has data.
   const used = all.filter((one) => !isBlank(one, peerOf(one)));
   const devices = isPrimary && used.length > 0 ? used : all;
   if (resource === undefined || devices.length === 0) return null;
   const peers = devices.map(peerOf);
-  const connection = objectsIn(text, 'connection')[0]?.get('connection') ?? 'StandAlone';
+  const [link = NO_FIELDS] = objectsIn(text, 'connection');
+  const connection = link.get('connection') ?? 'StandAlone';
   // DRBD 8.4 says Connected already during a handshake that it may still refuse.
   const isConnected =
     connection === 'Connected' && peers.some((one) => one.get('replication') !== 'Off');
@@ -81,11 +93,12 @@ export function stateIn(text: string): DrbdState | null {
     minor: one.get('minor') ?? '',
     disk: diskOf(one.get('disk')),
   }));
-  const suspended = resource.get('suspended') ?? 'no';
   const isPending = sum(devices, 'upper-pending') > 0;
   return {
     isPrimary,
-    suspension: suspended === 'no' ? null : suspended,
+    isPeerPrimary: link.get('role') === 'Primary',
+    peerId: link.get('peer-node-id') ?? null,
+    suspension: suspensionOf(resource),
     link: isConnected ? 'connected' : connection === 'StandAlone' ? 'alone' : 'waiting',
     disk: worst(volumes.map(({ disk }) => disk)),
     peerDisk: peerDisks.includes('DUnknown') ? null : worst(peerDisks.map(diskOf)),
@@ -107,6 +120,12 @@ export function stateIn(text: string): DrbdState | null {
 export const isAheadIn = (identifiers: string): boolean =>
   /^[\dA-F]{16}:(?!0{15})[\dA-F]{16}:/m.test(identifiers);
 
+/** For the output of `drbdadm get-gi` in DRBD 9. Its fourth flag says that the disk was lost while it was that of a primary. */
+export const hasCrashedIn = (identifiers: string): boolean =>
+  /^(?:[\dA-F]{16}:){4}(?:\d:){3}1:/m.test(identifiers);
+
+export const isVersionNine = (version: string): boolean => !version.startsWith('8.');
+
 /** The peer has every write before the service gets its answer. */
 export const isPeerCurrent = ({ link, peerDisk }: DrbdState): boolean =>
   link === 'connected' && peerDisk === 'UpToDate';
@@ -114,3 +133,7 @@ export const isPeerCurrent = ({ link, peerDisk }: DrbdState): boolean =>
 /** DRBD has compared the two disks, and both have the newest data. */
 export const isInSync = (drbd: DrbdState): boolean =>
   isPeerCurrent(drbd) && drbd.disk === 'UpToDate';
+
+/** DRBD counts blocks that differ, and does not copy them by itself. The other site may count none. */
+export const countsDifference = (drbd: DrbdState): boolean =>
+  isInSync(drbd) && drbd.outOfSyncBytes > 0;

@@ -5,12 +5,13 @@
  * 1. Writes resume, and a site is promoted without its peer, only after a quorum has stored that the peer is behind.
  * 2. That mark is cleared only while the peer has every write, and no handler waits.
  * 3. Suspended writes are made to fail when the service has to stop, because it could not stop otherwise.
- * 4. A disk that may have failed unnoticed is not promoted (`refusal.ts`).
+ * 4. A write that has failed does not stay on one disk (`failed-writes.ts`).
+ * 5. A disk that may have failed unnoticed is not promoted (`refusal.ts`).
  */
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import { describe } from './describe.ts';
-import type { DiskHistory, KeeperFacts, KeeperMemory, Waiting } from './facts.ts';
+import type { DiskHistory, KeeperFacts, KeeperMemory, Passage, Waiting } from './facts.ts';
 import { isConfirmed, refusalOf } from './refusal.ts';
 import { stepRepair, type Repair } from './repair.ts';
 import { floorWithout, type RingRecord, type Site } from './ring-record.ts';
@@ -40,7 +41,8 @@ export const VALID_MS = 30_000;
 /** The handler has not started by then, or has been killed. */
 const NO_HANDLER_MS = 10_000;
 
-export function stepKeeper(before: KeeperMemory, facts: KeeperFacts): KeeperStep {
+export function stepKeeper(before: KeeperMemory, seen: KeeperFacts): KeeperStep {
+  const facts = hasPassed(before, seen) ? { ...seen, isConfirmed: true } : seen;
   const observed = observe(before, facts);
   const refusal = refusalOf(facts);
   const mustStop =
@@ -97,6 +99,16 @@ function waitingOf(
   return { sinceMs: nowMs, counter, afterEpochMs: earlier ?? roundEpochMs ?? epochMs };
 }
 
+/** A disk that was attached again does not become up to date without a connection. */
+const hasPassed = ({ passage }: KeeperMemory, { drbd }: KeeperFacts): boolean =>
+  passage === 'consistent' && drbd?.disk === 'UpToDate' && drbd.link !== 'connected';
+
+function passageOf({ passage }: KeeperMemory, facts: KeeperFacts): Passage {
+  const { drbd } = facts;
+  if (drbd?.link === 'connected') return isConfirmed(drbd, facts) ? 'connected' : null;
+  return passage !== null && drbd?.disk === 'Consistent' ? 'consistent' : null;
+}
+
 function observe(before: KeeperMemory, facts: KeeperFacts): KeeperMemory {
   const { ring, nowMs } = facts;
   const token = ring?.token ?? null;
@@ -107,6 +119,7 @@ function observe(before: KeeperMemory, facts: KeeperFacts): KeeperMemory {
     marked: token === before.token ? before.marked : [],
     stopsAtMs: stopsInMs === null ? (token === null ? before.stopsAtMs : null) : nowMs + stopsInMs,
     waiting: waitingOf(before, facts),
+    passage: passageOf(before, facts),
     roundEpochMs: facts.epochMs,
   };
 }

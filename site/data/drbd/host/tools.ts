@@ -13,7 +13,7 @@ import {
   runningSettings,
   type Fault,
 } from '../decide/settings.ts';
-import { stateIn, type DrbdState } from '../decide/state.ts';
+import { isVersionNine, stateIn, type DrbdState } from '../decide/state.ts';
 
 const ASK_MS = 20_000;
 /** An attach reads the whole bitmap. */
@@ -107,7 +107,7 @@ export function configurationOf(resource: string): Configuration {
 export const runningFaults = (resource: string): readonly Fault[] =>
   faultsIn(
     runningSettings(ask('drbdsetup', 'show', '--show-defaults', resource)),
-    !versionOfDrbd().startsWith('8.'),
+    isVersionNine(versionOfDrbd()),
   );
 
 export function fileOf(resource: string): string {

@@ -1,7 +1,8 @@
 /** Makes suspended writes end, so that the service can stop, without letting any of them be acknowledged. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { killAll } from '../../../io/kill/kill-all.ts';
-import type { DrbdState } from '../decide/state.ts';
+import { failingSteps } from '../decide/failed-writes.ts';
+import { isAheadIn, isVersionNine, type DrbdState } from '../decide/state.ts';
 import { writeNote } from '../host/notes.ts';
 import { ask, eventsOf, stateOf } from '../host/tools.ts';
 import { processesUsing, serverInKernel } from '../host/users.ts';
@@ -13,35 +14,46 @@ const DETACH_MS = 10_000;
 export async function failWrites(
   resource: string,
   version: string,
-  { volumes }: DrbdState,
+  { volumes, peerId }: DrbdState,
   onProgress: () => void,
 ): Promise<void> {
-  const minors = volumes.map(({ minor }) => minor);
-  const killUsers = (): boolean =>
-    killAll(() => processesUsing(minors.map((minor) => `${DRBD_MAJOR}:${minor}`)));
-  if (!version.startsWith('8.')) {
-    killUsers();
-    return void ask('drbdsetup', 'secondary', '--force', resource);
-  }
-  // DRBD 8.4 reports a suspended write as a success if the local disk has it, even after a detach. Nobody may be left to hear that.
+  // DRBD reports a suspended write as a success if the local disk has it, even after a detach or a demotion. Nobody may be left to hear that.
   const server = serverInKernel();
   if (server !== null)
     throw new Error(
       `the suspended writes of ${resource} cannot be ended, because ${server} could acknowledge them; restore the link of DRBD or the quorum, or reset this host`,
     );
-  if (!killUsers()) throw new Error(`cannot kill all processes that use ${resource}`);
+  if (!killAll(() => processesUsing(volumes.map(({ minor }) => `${DRBD_MAJOR}:${minor}`))))
+    throw new Error(`cannot kill all processes that use ${resource}`);
   onProgress();
-  disconnect(resource);
+  if (!isVersionNine(version)) disconnectByAddresses(resource);
+  else if (peerId !== null) ask('drbdsetup', 'disconnect', resource, peerId, '--force');
   // If the disk answers a request after a forced detach, the kernel panics.
   await untilGone(resource, / lower-pending:[1-9]/, 'hangs; reset this host');
-  const before = stateOf(resource);
-  if (before?.disk === 'UpToDate') writeNote(resource, 'intact', '');
-  onProgress();
-  for (const { minor, disk } of before?.volumes ?? [])
-    if (disk !== 'Diskless') ask('drbdsetup', 'detach', minor, '--force');
+  const drbd = stateOf(resource);
+  if (drbd === null) return;
+  for (const step of failingSteps(version, drbd)) {
+    onProgress();
+    if (step === 'begin-generation') beginGeneration(resource, drbd);
+    if (step === 'demote') ask('drbdsetup', 'secondary', '--force', resource);
+    if (step === 'detach') await detach(resource, drbd);
+  }
+}
+
+/** After a second one, DRBD would have to copy the whole disk. */
+function beginGeneration(resource: string, { volumes, peerId }: DrbdState): void {
+  for (const { number, minor } of volumes)
+    if (peerId === null || !isAheadIn(ask('drbdsetup', 'get-gi', resource, peerId, number)))
+      ask('drbdsetup', 'new-current-uuid', minor);
+}
+
+async function detach(resource: string, { disk, volumes }: DrbdState): Promise<void> {
+  if (disk === 'UpToDate') writeNote(resource, 'intact', '');
+  for (const volume of volumes)
+    if (volume.disk !== 'Diskless') ask('drbdsetup', 'detach', volume.minor, '--force');
   // While a disk is only Failed, a resume gives it a new generation, which DRBD later takes for a split brain.
   await untilGone(resource, / disk:(?!Diskless)/, 'does not detach');
-  resumeWrites(minors);
+  resumeWrites(volumes.map(({ minor }) => minor));
 }
 
 async function untilGone(resource: string, event: RegExp, failure: string): Promise<void> {
@@ -58,7 +70,7 @@ export function resumeWrites(minors: readonly string[]): void {
 }
 
 /** DRBD 8.4 knows a connection by its two addresses. */
-function disconnect(resource: string): void {
+function disconnectByAddresses(resource: string): void {
   const addresses = [
     ...ask('drbdsetup', 'show', resource).matchAll(/^\s*address\s+(\w+) (\S+);/gm),
   ];

@@ -12,7 +12,7 @@ import {
 } from '../decide/facts.ts';
 import { isConfirmed } from '../decide/refusal.ts';
 import type { Repair } from '../decide/repair.ts';
-import { faultText } from '../decide/settings.ts';
+import { faultTexts, type Fault } from '../decide/settings.ts';
 import { isAheadIn, type DrbdState } from '../decide/state.ts';
 import { afterStored, PAUSE_MS, stepKeeper, VALID_MS, type KeeperStep } from '../decide/step.ts';
 import * as notes from '../host/notes.ts';
@@ -21,12 +21,12 @@ import {
   configurationOf,
   helperFault,
   pollState,
-  run,
   runningFaults,
   versionOfDrbd,
 } from '../host/tools.ts';
 import { failWrites, resumeWrites } from './fail-writes.ts';
 import { hereOf, linkToRing, type RingLink } from './ring-link.ts';
+import { runRepair, type Damaged } from './run-repair.ts';
 
 const CHECK_SETTINGS_MS = 60_000;
 
@@ -38,10 +38,11 @@ interface Keeper extends notes.Setup {
   report: KeeperReport | null;
   settings: {
     readonly dueMs: number;
-    readonly fault: string | null;
+    readonly faults: readonly Fault[];
     readonly failure: string | null;
   };
   failure: string | null;
+  observation: Promise<DrbdState | null> | null;
   isRepairing: boolean;
   repairFailures: Partial<Record<'attach' | 'connect', string>>;
 }
@@ -71,17 +72,20 @@ function identityOfProgram(): string {
 
 function checkSettings(keeper: Keeper, drbd: DrbdState | null, nowMs: number): void {
   if (nowMs < keeper.settings.dueMs || drbd === null || drbd.suspension !== null) return;
-  let [faults, failure]: [readonly string[], string | null] = [[], null];
+  let [faults, failure]: [readonly Fault[], string | null] = [[], null];
   try {
-    faults = runningFaults(keeper.resource).map(faultText);
-    faults = [...faults, ...configurationOf(keeper.resource).faults.map(faultText)];
+    faults = runningFaults(keeper.resource);
+    faults = [...faults, ...configurationOf(keeper.resource).faults];
     failure = helperFault();
   } catch (thrown) {
     failure = reasonOf(thrown);
   }
-  const [fault = null] = faults;
-  const dueMs = nowMs + ((fault ?? failure) === null ? CHECK_SETTINGS_MS : PAUSE_MS.calm);
-  keeper.settings = { dueMs, fault, failure };
+  const isSafe = faults.length === 0 && failure === null;
+  keeper.settings = {
+    dueMs: nowMs + (isSafe ? CHECK_SETTINGS_MS : PAUSE_MS.calm),
+    faults,
+    failure,
+  };
 }
 
 /** The first report must cover the settings, and so must the one after `geo drbd protect` has changed them. */
@@ -125,7 +129,8 @@ async function round(keeper: Keeper): Promise<number> {
   );
   const [nowMs, handlers] = [notes.sinceBootMs(), notes.waitingHandlers(resource)];
   const phase = notes.readNote(resource, 'phase') || 'standby';
-  const drbd = await pollState(resource);
+  keeper.observation = pollState(resource);
+  const drbd = await keeper.observation;
   checkNewSettings(keeper, drbd, nowMs);
   const { settings, repairFailures } = keeper;
   const isReleased = notes.readNote(resource, 'released') !== null;
@@ -139,7 +144,8 @@ async function round(keeper: Keeper): Promise<number> {
     ring,
     isFenceAsked: handlers.length > 0,
     isReleased,
-    misconfiguration: isReleased ? 'its release has not finished' : settings.fault,
+    ...faultTexts(settings.faults),
+    ...(isReleased ? { misconfiguration: 'its release has not finished' } : {}),
     unreadable: settings.failure,
     ...diskFacts(keeper, drbd),
     isReplacing: nowMs < Number(notes.readNote(resource, 'replace')),
@@ -177,7 +183,7 @@ async function perform(keeper: Keeper, step: KeeperStep, facts: KeeperFacts): Pr
   const { history, change, writes, repair } = step;
   noteHistory(history, facts);
   if (drbd === null) return;
-  if (repair !== null) void runRepair(keeper, repair, drbd);
+  if (repair !== null) void repairInBackground(keeper, repair, { version, drbd });
   if (writes === 'resume') resumeWrites(drbd.volumes.map(({ minor }) => minor));
   if (writes === 'fail') {
     say(
@@ -203,10 +209,10 @@ function noteHistory(history: DiskHistory, before: KeeperFacts): void {
   if (history.isIntact !== before.isIntact) notes.writeNote(resource, 'intact', null);
 }
 
-async function runRepair(
+async function repairInBackground(
   keeper: Keeper,
   repair: Repair,
-  { volumes, link }: DrbdState,
+  { version, drbd }: Pick<Damaged, 'version' | 'drbd'>,
 ): Promise<void> {
   const { resource } = keeper;
   const subject = repair.endsWith('attach') ? 'attach' : 'connect';
@@ -218,19 +224,8 @@ async function runRepair(
       'connecting; in a split brain, the writes that only this site has are discarded',
     );
   try {
-    if (repair !== 'attach' && link !== 'alone') await run('drbdadm', 'disconnect', resource);
-    if (subject === 'attach')
-      for (const { number } of volumes.filter(({ disk }) => disk === 'Diskless'))
-        await run('drbdadm', 'attach', `${resource}/${number}`);
-    else {
-      await run(
-        'drbdadm',
-        '--',
-        ...(repair === 'connect' ? [] : ['--discard-my-data']),
-        'connect',
-        resource,
-      );
-    }
+    const untilUnobserved = (): Promise<unknown> => Promise.allSettled([keeper.observation]);
+    await runRepair(repair, { resource, version, drbd, untilUnobserved });
     keeper.repairFailures = { ...keeper.repairFailures, [subject]: undefined };
   } catch (thrown) {
     keeper.repairFailures = { ...keeper.repairFailures, [subject]: reasonOf(thrown) };
@@ -269,8 +264,9 @@ async function keep(setup: notes.Setup): Promise<void> {
     program: identityOfProgram(),
     memory: newMemory(stops === null ? null : Number(stops)),
     report: null,
-    settings: { dueMs: 0, fault: null, failure: null },
+    settings: { dueMs: 0, faults: [], failure: null },
     failure: null,
+    observation: null,
     isRepairing: false,
     repairFailures: {},
   };

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import {
   configuredSettings,
   faultsIn,
+  faultTexts,
   handlerFaults,
   isNine,
   namesHandler,
@@ -12,11 +13,12 @@ import {
   withoutOwnLines,
 } from '../../../../site/data/drbd/decide/settings.ts';
 
+const SUSPENDS = '--on-no-data-accessible=suspend-io';
 /** As `drbdadm --dry-run up` prints them. */
 const eight = (disk: string, net = '') =>
-  `drbdsetup-84 new-resource r0\ndrbdsetup-84 attach 0 /dev/sda /dev/sda internal ${disk}\ndrbdsetup-84 connect r0 ipv4:10.0.0.1:7789 ipv4:10.0.0.2:7789 ${net}\n`;
+  `drbdsetup-84 new-resource r0 ${SUSPENDS}\ndrbdsetup-84 attach 0 /dev/sda /dev/sda internal ${disk}\ndrbdsetup-84 connect r0 ipv4:10.0.0.1:7789 ipv4:10.0.0.2:7789 ${net}\n`;
 const nine = (options: string, net = '') =>
-  `drbdsetup new-resource r0 1 ${options}\ndrbdsetup new-peer r0 0 --_name=lyon ${net}\ndrbdsetup attach 0 /dev/sda /dev/sda internal\n`;
+  `drbdsetup new-resource r0 1 ${SUSPENDS} ${options}\ndrbdsetup new-peer r0 0 --_name=lyon ${net}\ndrbdsetup attach 0 /dev/sda /dev/sda internal\n`;
 const FENCING = '--fencing=resource-and-stonith';
 
 test.each([
@@ -28,11 +30,27 @@ test.each([
   [eight(FENCING, '--after-sb-1pri=discard-secondary'), ['net after-sb-1pri']],
   [nine(''), ['net fencing, added', 'options auto-promote, added']],
   [nine('--auto-promote=no --quorum=majority', FENCING), ['options quorum']],
+  [nine('--auto-promote=no --quorum=1', FENCING), ['options quorum']],
+  [nine('--auto-promote=no --quorum=off --on-no-quorum=io-error', FENCING), []],
+  [
+    nine('--auto-promote=no --on-suspended-primary-outdated=force-secondary', FENCING),
+    ['options on-suspended-primary-outdated'],
+  ],
+  [nine('--auto-promote=no', `${FENCING} --rr-conflict=retry-connect`), []],
+  [eight(FENCING, '--rr-conflict=violently'), ['net rr-conflict']],
+  [eight(FENCING).replace(SUSPENDS, ''), ['options on-no-data-accessible, added']],
 ])('judges %j', (commands, expected) => {
   const faults = faultsIn(configuredSettings(commands), isNine(commands));
   expect(
     faults.map(({ section, option, isOwn }) => `${section} ${option}${isOwn ? ', added' : ''}`),
   ).toEqual(expected);
+});
+
+test('a resource that an earlier release has protected is weak, but not misconfigured', () => {
+  const textsOf = (disk: string) =>
+    faultTexts(faultsIn(configuredSettings(eight(disk).replace(SUSPENDS, '')), false));
+  expect(textsOf(FENCING)).toEqual({ misconfiguration: null, weakSetting: expect.any(String) });
+  expect(textsOf('').misconfiguration).toContain('fencing');
 });
 
 test("reads the kernel's settings, of which a site without a disk has only some", () => {

@@ -1,6 +1,6 @@
 /** How the output of drbdsetup is read. The lines are those of DRBD 8.4.11; DRBD 9 adds fields to them. */
 import { expect, test } from 'vitest';
-import { isAheadIn, stateIn } from '../../../../site/data/drbd/decide/state.ts';
+import { hasCrashedIn, isAheadIn, stateIn } from '../../../../site/data/drbd/decide/state.ts';
 
 const resource = (role = 'Primary', suspended = 'no') =>
   `resource name:r0 role:${role} suspended:${suspended} write-ordering:flush`;
@@ -35,6 +35,20 @@ test.each([
       peer('DUnknown'),
     ],
     { suspension: 'fencing', link: 'waiting', peerDisk: null, pendingAt: 10 },
+  ],
+  [
+    'a secondary after a forced demotion',
+    [resource('Secondary', 'fencing'), connection('StandAlone'), device('UpToDate')],
+    { suspension: null, peerId: '0', isPeerPrimary: false },
+  ],
+  [
+    'the peer of a primary',
+    [
+      resource('Secondary'),
+      connection('Connected').replace('Secondary', 'Primary'),
+      device('Diskless'),
+    ],
+    { isPeerPrimary: true },
   ],
   [
     'a handshake',
@@ -125,3 +139,10 @@ test.each([
     });
   },
 );
+
+test.each([
+  ['1:1:1:1:0:0:0:0:0:1:0:1', true],
+  ['1:1:0:0:0:0:0:1:0:1:0:1', false],
+])('a disk of DRBD 9 with the flags %s was lost by a primary: %s', (flags, hasCrashed) => {
+  expect(hasCrashedIn(`${'7D7AFAE5B5C8BFA5:'.repeat(4)}${flags}\n`)).toBe(hasCrashed);
+});

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { ruleOf } from '../../../../core/ring/readiness/obstacles.ts';
 import { newMemory, type KeeperFacts } from '../../../../site/data/drbd/decide/facts.ts';
+import { failingSteps, needsFreshStart } from '../../../../site/data/drbd/decide/failed-writes.ts';
 import {
   floorWithout,
   type RingRecord,
@@ -16,7 +17,14 @@ interface Situation extends Partial<Omit<KeeperFacts, 'drbd' | 'ring'>> {
   other?: Partial<Site>;
 }
 
-const note = { serves: false, isSource: false, isCurrent: true, isRefused: false, isProven: true };
+const note = {
+  serves: false,
+  isSource: false,
+  isCurrent: true,
+  differs: false,
+  isRefused: false,
+  isProven: true,
+};
 const siteAt = (address: string): Site => ({ address, isBehind: false, hasNoKeeper: false, note });
 
 /** By default, A is a healthy primary. */
@@ -37,6 +45,7 @@ const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
   isReplacing: false,
   isRepairing: false,
   misconfiguration: null,
+  weakSetting: null,
   unreadable: null,
   attachFailure: null,
   failures: [],
@@ -45,6 +54,8 @@ const factsOf = ({ drbd, ring, other, ...rest }: Situation): KeeperFacts => ({
       ? null
       : {
           isPrimary: true,
+          isPeerPrimary: false,
+          peerId: '0',
           suspension: null,
           link: 'connected',
           disk: 'UpToDate',
@@ -229,6 +240,78 @@ test('a failed disk that has caught up since then corrects the floor before its 
   });
 });
 
+test.each<[string, Situation]>([
+  ['it counts them', { drbd: { outOfSyncBytes: 4096 } }],
+  ['only the standby counts them', { other: { note: { ...note, differs: true } } }],
+])('a holder does not call the standby in sync while blocks differ, if %s', (_, situation) => {
+  expect(play({}).report.replicas).toMatchObject([{ state: 'sync' }]);
+  const { replicas, summary } = play(situation).report;
+  expect(replicas).toEqual([]);
+  // Two keepers that repeated each other's word would never take it back.
+  expect(JSON.parse(summary.note ?? '').differs).toBe(situation.drbd !== undefined);
+});
+
+test('a weak setting is a warning, and does not mark the other site', () => {
+  const { change, report } = play({ weakSetting: 'on-no-data-accessible is io-error' });
+  expect([change, report.obstacles]).toEqual([null, []]);
+  expect(report.warnings).toMatchObject([{ code: 'database-misconfigured' }]);
+});
+
+test.each<[string, Partial<DrbdState>, string[], boolean]>([
+  ['8.4.11', {}, ['detach'], false],
+  ['8.4.11', { isPrimary: false, disk: 'Diskless' }, ['detach'], false],
+  ['9.2.18', {}, ['begin-generation', 'demote'], false],
+  ['9.2.18', { disk: 'Diskless' }, ['detach'], false],
+  ['9.2.18', { isPrimary: false, disk: 'Diskless', isPeerPrimary: true }, ['detach'], true],
+  [
+    '9.2.18',
+    { isPrimary: false, disk: 'Diskless', isPeerPrimary: true, peerDisk: 'Diskless' },
+    ['detach'],
+    false,
+  ],
+])('DRBD %s with %j fails writes by %j, and attaches afresh: %s', (version, state, ...expected) => {
+  const drbd = factsOf({ drbd: state }).drbd ?? expect.fail();
+  expect([failingSteps(version, drbd), needsFreshStart(version, drbd)]).toEqual(expected);
+});
+
+describe('a standby that was Consistent', () => {
+  const seen = (drbd: Partial<DrbdState>, isConfirmed = false): Situation => ({
+    phase: 'standby',
+    isConfirmed,
+    drbd: { isPrimary: false, ...drbd },
+  });
+  const [mirrored, consistent] = [seen({}, true), seen({ ...alone, disk: 'Consistent' })];
+
+  test.each<[string, Situation[], boolean]>([
+    [
+      'for a moment after it lost its primary',
+      [mirrored, consistent, consistent, seen(alone)],
+      true,
+    ],
+    ['and still is', [mirrored, consistent], false],
+    ['before this keeper started', [consistent, seen(alone)], false],
+    ['after a failure', [mirrored, seen({ disk: 'Diskless' }), consistent, seen(alone)], false],
+    [
+      'until it met a peer without a disk',
+      [mirrored, consistent, seen({ peerDisk: 'Diskless' }), seen(alone)],
+      false,
+    ],
+  ])('is judged by how it got there: %s', (_, rounds, isConfirmed) => {
+    const { history, report } = play(...rounds);
+    expect([history.isConfirmed, report.summary.declines]).toEqual([isConfirmed, !isConfirmed]);
+  });
+});
+
+test('a holder whose disk is refused does not let the other site discard its data', () => {
+  const isSource = (drbd: Partial<DrbdState>) =>
+    JSON.parse(play({ phase: 'standby', drbd }).report.summary.note ?? '').isSource;
+  const secondary = { ...alone, isPrimary: false };
+  expect([isSource(secondary), isSource({ ...secondary, disk: 'Consistent' })]).toEqual([
+    true,
+    false,
+  ]);
+});
+
 test('a holder whose disk hangs is not advised to move the ticket', () => {
   const hanging = { drbd: { pendingAt: 5 } };
   const [obstacle] = play(hanging, { ...hanging, nowMs: 21_000 }).report.obstacles;
@@ -265,6 +348,11 @@ describe('a standby', () => {
     ['not connected to a holder that cannot serve', standby(alone, { serves: false }), []],
     ['in a resync', standby({ disk: 'Inconsistent' }), ['copy-not-ready']],
     ['found to differ by a verify', standby({ outOfSyncBytes: 4096 }), ['disks-differ']],
+    [
+      'found to differ only at the holder',
+      standby({}, {}, { other: { note: { ...note, differs: true } } }),
+      ['disks-differ'],
+    ],
     ['without a disk', standby({ disk: 'Diskless' }), ['disk-failed']],
     [
       'unable to run its handler',
@@ -274,6 +362,18 @@ describe('a standby', () => {
   ])('that is %s reports its obstacles', (_, situation, codes) => {
     expect(codesOf(play(situation))).toEqual(codes);
   });
+
+  test.each([
+    ['8.4.11', true, '"drbdadm disconnect r0"'],
+    ['8.4.11', false, '"drbdadm invalidate r0"'],
+    ['9.2.18', true, '"drbdadm invalidate --reset-bitmap=no r0"'],
+  ])(
+    'of DRBD %s that differs from a primary (%s) advises %s',
+    (version, isPeerPrimary, command) => {
+      const { report } = play(standby({ outOfSyncBytes: 4096, isPeerPrimary }, {}, { version }));
+      expect(report.obstacles[0]?.message).toContain(command);
+    },
+  );
 
   const refused = { link: 'alone', peerDisk: null } as const;
   test.each<[string, Situation, string]>([

@@ -1,0 +1,23 @@
+/**
+ * A write that fails while the link is dead may have reached the primary's disk alone. DRBD 8.4 finds it in the activity log of a disk
+ * that a primary has lost. DRBD 9 skips the resync if both hosts remember their last connection, and have the same generation of the data.
+ */
+import { isVersionNine, type DrbdState } from './state.ts';
+
+export type FailingStep = 'begin-generation' | 'demote' | 'detach';
+
+/**
+ * Ends the suspended writes of a primary that is disconnected. The generation comes first, because nothing would repeat it after the
+ * demotion. It would vouch for a volume that has failed (`isAhead`), so such a primary gives up its other disks too.
+ */
+export const failingSteps = (version: string, { disk }: DrbdState): readonly FailingStep[] =>
+  isVersionNine(version) && disk === 'UpToDate' ? ['begin-generation', 'demote'] : ['detach'];
+
+/**
+ * Whether a disk that a primary has lost is attached to a new device and a new connection, as after a boot. That would end a service that
+ * runs here, or that needs another volume of this host. A generation has then begun without the lost disk.
+ */
+export const needsFreshStart = (version: string, drbd: DrbdState): boolean =>
+  isVersionNine(version) &&
+  !drbd.isPrimary &&
+  !(drbd.isPeerPrimary && drbd.peerDisk !== 'UpToDate');
