@@ -54,7 +54,8 @@ const tests = (name, files, ...options) => ({
 /** A round takes a few minutes, and gives each theme about the same time. */
 export const computed = () => [
   simulation('postgres-recovery', 60),
-  simulation('drbd', 60),
+  simulation('drbd', 30),
+  simulation('drbd-9', 30),
   simulation('short-leases', 30),
   simulation('witness', 20),
   simulation('locations', 20),

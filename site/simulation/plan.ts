@@ -34,6 +34,8 @@ export interface Plan {
   readonly minCopies?: number;
   /** That database is a service on DRBD. */
   readonly hasDrbd?: boolean;
+  /** It is DRBD 9 instead of 8.4. */
+  readonly isDrbd9?: boolean;
   /** The sites that have a connection pooler for that database. */
   readonly poolers?: readonly string[];
   /** The value of `failover-sites` at all members. A change of booth.conf drops it. */

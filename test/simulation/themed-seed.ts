@@ -2,7 +2,7 @@
 import { DATABASE_THEME, drawDatabasePlan } from './database/draw-database.ts';
 import { RECOVERY_THEME, drawRecoveryPlan } from './database/draw-recovery.ts';
 import { SLOW_LINKS_THEME, drawSlowLinksPlan } from './database/draw-slow-links.ts';
-import { DRBD_THEME, drawDrbdPlan } from './drbd/draw-drbd.ts';
+import { DRBD_9_THEME, DRBD_THEME, drawDrbdPlan } from './drbd/draw-drbd.ts';
 import { LOCATIONS_THEME, drawLocationsPlan } from './draw-locations.ts';
 import { drawPlan } from './draw-plan.ts';
 import { SHORT_LEASE_THEME, drawShortLeasePlan } from './draw-short-leases.ts';
@@ -17,6 +17,7 @@ export const FREE_THEMES = [
   DATABASE_THEME,
   RECOVERY_THEME,
   DRBD_THEME,
+  DRBD_9_THEME,
   SHORT_LEASE_THEME,
   LOCATIONS_THEME,
   SLOW_LINKS_THEME,
@@ -33,6 +34,7 @@ export function planOfSeed({ seed, theme }: ThemedSeed): Plan {
   if (theme === DATABASE_THEME) return drawDatabasePlan(seed);
   if (theme === RECOVERY_THEME) return drawRecoveryPlan(seed);
   if (theme === DRBD_THEME) return drawDrbdPlan(seed);
+  if (theme === DRBD_9_THEME) return { ...drawDrbdPlan(seed), isDrbd9: true };
   if (theme === SHORT_LEASE_THEME) return drawShortLeasePlan(seed);
   if (theme === LOCATIONS_THEME) return drawLocationsPlan(seed);
   if (theme === SLOW_LINKS_THEME) return drawSlowLinksPlan(seed);

@@ -49,6 +49,8 @@ export interface ServiceModel {
   readonly kill: () => void;
   /** Kills a running promotion, after which a probe finds the service unpromoted. False: none runs. Absent: it continues. */
   readonly interruptPromotion?: () => boolean;
+  /** True: a monitor finds it stopped, although a demote has succeeded since its stop. */
+  readonly isStopped?: () => boolean;
   /** False: the service has failed. */
   readonly monitor: () => boolean;
   readonly score: () => string;

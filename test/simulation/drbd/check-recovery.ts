@@ -8,7 +8,7 @@ import type { CheckScene } from '../checkers/checker.ts';
 import { createOperatorBook } from '../checkers/operator-book.ts';
 import { COMMIT_GAP_MS, RECOVERY_MS } from '../database/check-recovery.ts';
 import type { DrbdRun } from './drbd.ts';
-import { includes } from './kernel.ts';
+import { includes } from './node.ts';
 import type { Site } from './site.ts';
 
 /** DRBD needs up to 10 s to notice a lost link, a hung daemon costs two requests, and a hung keeper is replaced after 30 s. */

@@ -36,6 +36,7 @@ export const keptDrbd = (ring: Ring): CheckerKind => ({
       kernels.tick();
       for (const site of sites) runSite(run, site);
       const isMirrored = isLinked(kernels) && sites.every(({ node }) => node.disk === 'UpToDate');
+      if (isMirrored) ledger.expectEqualDisks();
       if (isMirrored) mirroredMs = ledger.book.acknowledgedMs;
       recovery.tick(isMirrored);
       status(mirroredMs);
@@ -66,6 +67,7 @@ function createRun(ring: Ring, scene: CheckScene): DrbdRun {
   ];
   const siteOf = (name: string) => sites.find((one) => one.name === name) as Site;
   const kernels = createKernels(['A', 'B'], {
+    isNine: scene.plan.isDrbd9 === true,
     random: stream(scene.plan.seed, 'drbd'),
     nowMs: scene.nowMs,
     // In every other plan, DRBD has a network of its own.

@@ -1,6 +1,6 @@
 /** The faults that only DRBD can have. A plan has them as items of the kind `data`. */
 import { hostOf } from '../../../site/simulation/strike.ts';
-import { extend } from './kernel.ts';
+import { extend } from './node.ts';
 import type { DrbdWorld, Site } from './site.ts';
 
 export interface Troubled extends DrbdWorld {

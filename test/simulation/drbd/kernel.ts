@@ -1,65 +1,15 @@
 /**
- * A model of DRBD 8.4 between two hosts, with protocol C and `fencing resource-and-stonith`. It has the behaviour that the keeper depends
+ * A model of DRBD 8.4 or 9.2 between two hosts, with the settings that `geo drbd protect` demands. It has the behaviour that the keeper depends
  * on: a failed disk keeps its old metadata, a connection makes a consistent disk up to date, and a resume acknowledges what was suspended.
+ * Only a resync makes two disks equal, so a disk that has missed a write, or has one too many, differs whatever is written afterwards.
  */
 import type { Random } from '../../../core/base/random.ts';
-import type { Disk } from '../../../site/data/drbd/decide/state.ts';
 import { chance, skewed } from '../../../site/simulation/engine/streams.ts';
-
-/** The writes on a disk, or the generations of its data. */
-export interface Chain {
-  readonly before: Chain | null;
-  readonly length: number;
-}
-
-export const extend = (before: Chain | null): Chain => ({
-  before,
-  length: (before?.length ?? 0) + 1,
-});
-
-export function includes(chain: Chain, link: Chain): boolean {
-  let at: Chain | null = chain;
-  while (at !== null && at.length > link.length) at = at.before;
-  return at === link;
-}
-
-export interface Platter {
-  writes: Chain;
-  generation: Chain;
-  /** What an attach finds. */
-  stored: Disk;
-  isPeerOutdated: boolean;
-  /** Its bitmap has an identifier. */
-  isAhead: boolean;
-  /** It may have writes that no generation accounts for. */
-  wasPrimary: boolean;
-  isBroken: boolean;
-}
-
-export interface Node {
-  readonly name: string;
-  readonly platter: Platter;
-  isUp: boolean;
-  isPrimary: boolean;
-  isSuspended: boolean;
-  disk: Disk;
-  peerDisk: Disk | null;
-  link: 'StandAlone' | 'Connecting' | 'Connected';
-  discards: boolean;
-  /** Its disk has not met the other one since it was attached, or only after that one had failed. */
-  isUncompared: boolean;
-  /** The generation that a primary without a disk serves. */
-  exposed: Chain | null;
-  /** A write that the local disk has, and that waits for the peer. */
-  pending: Chain | null;
-  written: number;
-  /** DRBD ignores the answer of a handler from before its last connection. */
-  connections: number;
-  noticeAtMs: number | null;
-  syncedAtMs: number | null;
-}
+import { extend, hasDisk, type Chain, type Node } from './node.ts';
+import { targetOf } from './resync-target.ts';
 
 export interface Surroundings {
+  readonly isNine: boolean;
   readonly random: Random;
   readonly nowMs: () => number;
   readonly isWired: () => boolean;
@@ -70,8 +20,6 @@ export interface Surroundings {
 }
 
 export type Kernels = ReturnType<typeof createKernels>;
-
-const hasDisk = ({ disk }: Node): boolean => disk !== 'Diskless';
 
 export function createKernels(names: readonly string[], around: Surroundings) {
   const [writes, generation] = [extend(null), extend(null)];
@@ -107,10 +55,11 @@ export function createKernels(names: readonly string[], around: Surroundings) {
     resume: (node: Node) => resume(pair, node),
     promote: (node: Node, isForced: boolean, done: () => void) =>
       promote(pair, node, isForced, done),
-    demote: (node: Node) => {
-      [node.isPrimary, node.pending] = [false, null];
-      if (hasDisk(node) && node.link === 'Connected') node.platter.wasPrimary = false;
-    },
+    demote: (node: Node) => demote(pair, node),
+    beginGeneration,
+    /** `del-minor` and `del-peer`, and what sets them up again. */
+    renew: (node: Node) =>
+      void Object.assign(node, { exposed: null, hasMetPeer: false, discards: false }),
     /** The peer notices that only later. */
     switchOff: (node: Node) =>
       void Object.assign(node, switchedOff, { connections: node.connections + 1 }),
@@ -121,6 +70,12 @@ const switchedOff = {
   isUp: false,
   isPrimary: false,
   isSuspended: false,
+  isStarved: false,
+  hadData: false,
+  hasMetPeer: false,
+  isCrashed: false,
+  owesGeneration: false,
+  doubtsUntilMs: 0,
   disk: 'Diskless',
   peerDisk: null,
   link: 'StandAlone',
@@ -144,7 +99,12 @@ export const isLinked = ({ nodes, isWired }: Pick<Pair, 'nodes' | 'isWired'>): b
 function settle(pair: Pair): void {
   for (const node of pair.nodes) {
     if (isLinked(pair)) node.peerDisk = pair.peerOf(node).disk;
+    const hasData = [node.disk, node.link === 'Connected' && node.peerDisk].includes('UpToDate');
+    node.isStarved = node.isPrimary && !hasData && (node.isStarved || node.hadData);
+    node.hadData = hasData;
+    if (node.disk === 'UpToDate' && node.peerDisk === 'UpToDate') node.isCrashed = false;
     if (!hasDisk(node) || node.platter.isBroken) continue;
+    if (pair.isNine) node.platter.wasPrimary = node.isPrimary || node.isCrashed;
     node.platter.stored = node.disk === 'UpToDate' ? 'Consistent' : node.disk;
     node.platter.isPeerOutdated = node.peerDisk === 'Outdated' || node.peerDisk === 'Inconsistent';
   }
@@ -153,7 +113,21 @@ function settle(pair: Pair): void {
 function beginGeneration(node: Node): void {
   if (!hasDisk(node)) return;
   node.exposed = node.platter.generation = extend(node.platter.generation);
-  node.platter.isAhead = true;
+  [node.platter.isAhead, node.owesGeneration] = [true, false];
+}
+
+function oweGeneration({ isNine }: Pair, node: Node): void {
+  if (isNine) node.owesGeneration = true;
+  else beginGeneration(node);
+}
+
+/** DRBD 9 does that even while writes are suspended, and reports them as a success. */
+function demote(pair: Pair, node: Node): void {
+  if (node.pending !== null) pair.acknowledge(node, node.pending);
+  Object.assign(node, { isPrimary: false, isSuspended: false, owesGeneration: false });
+  node.pending = null;
+  if (pair.isNine) settle(pair);
+  else if (hasDisk(node) && node.link === 'Connected') node.platter.wasPrimary = false;
 }
 
 function tick(pair: Pair): void {
@@ -170,8 +144,11 @@ function tick(pair: Pair): void {
 
 function loseLink(pair: Pair, node: Node, link: Node['link']): void {
   const isKnown = node.peerDisk === 'Outdated' || node.peerDisk === 'Inconsistent';
+  if (pair.isNine && !node.isPrimary && link === 'Connecting' && !pair.isWired())
+    node.doubtsUntilMs = pair.nowMs() + skewed(pair.random, 5, 500);
   Object.assign(node, {
     link,
+    hasMetPeer: true,
     noticeAtMs: null,
     syncedAtMs: null,
     peerDisk: isKnown ? node.peerDisk : null,
@@ -179,6 +156,9 @@ function loseLink(pair: Pair, node: Node, link: Node['link']): void {
   pair.note(node, 'has lost its link');
   settle(pair);
   if (!node.isPrimary) return;
+  // It writes its metadata now.
+  if (node.platter.isBroken) loseDisk(pair, node);
+  if (node.isStarved) return;
   if (isKnown || !hasDisk(node)) return resume(pair, node);
   node.isSuspended = true;
   fence(pair, node, (isFenced) => isFenced && resume(pair, node));
@@ -195,9 +175,9 @@ function fence(pair: Pair, node: Node, done: (isFenced: boolean) => void): void 
 }
 
 function resume(pair: Pair, node: Node): void {
-  if (node.isSuspended) beginGeneration(node);
+  if (node.isSuspended || (node.owesGeneration && node.pending !== null)) beginGeneration(node);
   if (node.pending !== null) pair.acknowledge(node, node.pending);
-  [node.isSuspended, node.pending] = [false, null];
+  [node.isSuspended, node.isStarved, node.pending] = [false, false, null];
 }
 
 /** A secondary that leaves a primary in good order marks itself as outdated, and no handler runs. */
@@ -206,28 +186,12 @@ function disconnect(pair: Pair, node: Node): void {
   if (node.link !== 'Connected') return void (node.link = 'StandAlone');
   if (isLinked(pair) && peer.isPrimary && node.disk === 'UpToDate' && hasDisk(peer)) {
     node.disk = 'Outdated';
-    beginGeneration(peer);
+    oweGeneration(pair, peer);
     settle(pair);
   }
   const isTold = isLinked(pair);
   loseLink(pair, node, 'StandAlone');
   if (isTold) loseLink(pair, peer, 'Connecting');
-}
-
-/** The node that gets the data of the other one; null: neither; undefined: a split brain. */
-function targetOf([a, b]: readonly [Node, Node]): Node | null | undefined {
-  const incomplete = [a, b].filter(({ disk }) => disk === 'Inconsistent');
-  if (incomplete.length === 1) return incomplete[0];
-  const [first, second] = [a.platter.generation, b.platter.generation];
-  if (first !== second) {
-    if (includes(first, second) || includes(second, first))
-      return first.length < second.length ? a : b;
-    return a.discards === b.discards ? undefined : a.discards ? a : b;
-  }
-  const crashed = [a, b].filter(({ platter, isPrimary }) => platter.wasPrimary && !isPrimary);
-  const source =
-    crashed.length === 0 ? null : ([a, b].find(({ isPrimary }) => isPrimary) ?? crashed[0]);
-  return source === null ? null : source === a ? b : a;
 }
 
 /** It is a primary without a disk, and the disk of its peer has other data than it has served. */
@@ -244,7 +208,7 @@ function refuse(pair: Pair, isSplit: boolean): void {
 
 function shakeHands(pair: Pair): void {
   const [a, b] = pair.nodes as [Node, Node];
-  const target = hasDisk(a) && hasDisk(b) ? targetOf([a, b]) : null;
+  const target = hasDisk(a) && hasDisk(b) ? targetOf([a, b], pair.isNine) : null;
   for (const node of [a, b]) [node.discards, node.connections] = [false, node.connections + 1];
   const isWrongWay = target?.isPrimary === true && target.disk !== 'Inconsistent';
   const isAtOdds = (a.isPrimary && b.isPrimary) || [a, b].some((node) => isForeign(pair, node));
@@ -255,21 +219,31 @@ function shakeHands(pair: Pair): void {
 function connect(pair: Pair, target: Node | null): void {
   const [a, b] = pair.nodes as [Node, Node];
   const frozen = [a, b].find(({ isSuspended }) => isSuspended);
+  const starved = [a, b].find(({ isStarved }) => isStarved);
   if (frozen !== undefined && target === null && pair.peerOf(frozen).disk === 'Consistent') {
     // It cannot resend to a peer that has started anew, so it completes what waits, and connects again.
     resume(pair, frozen);
     frozen.isSuspended = true;
     return refence(pair);
   }
-  for (const node of [a, b]) node.link = 'Connected';
+  for (const node of [a, b]) [node.link, node.doubtsUntilMs] = ['Connected', 0];
   pair.note(a, 'is connected');
   compare(pair, target);
-  for (const node of [a, b]) if (node.isPrimary && !hasDisk(node)) goOnWithout(pair, node);
-  if (frozen === undefined) return;
-  const peer = pair.peerOf(frozen);
-  if (peer.disk === 'UpToDate')
-    [peer.platter.writes, frozen.isSuspended] = [frozen.pending ?? peer.platter.writes, false];
-  resume(pair, frozen);
+  for (const node of [a, b].filter((one) => !hasDisk(one))) {
+    if (node.isPrimary) goOnWithout(pair, node);
+    if (pair.isNine) node.exposed = pair.peerOf(node).platter.generation;
+  }
+  const waiting = frozen ?? (starved?.isStarved === false ? starved : undefined);
+  if (waiting !== undefined) resend(pair, waiting);
+}
+
+function resend(pair: Pair, waiting: Node): void {
+  const peer = pair.peerOf(waiting);
+  if (peer.disk === 'UpToDate') {
+    if (waiting.pending !== null) store(peer, waiting.pending);
+    waiting.isSuspended = false;
+  }
+  resume(pair, waiting);
 }
 
 function refence(pair: Pair): void {
@@ -291,6 +265,7 @@ function compare(pair: Pair, target: Node | null): void {
     if (node.disk === 'Consistent' || node.disk === 'Outdated') node.disk = 'UpToDate';
     const peer = pair.peerOf(node);
     if (hasDisk(peer) && !peer.platter.isBroken) node.isUncompared = false;
+    if (hasDisk(peer)) node.owesGeneration = false;
   }
   settle(pair);
 }
@@ -311,20 +286,27 @@ function endResync(pair: Pair, target: Node): void {
   settle(pair);
 }
 
+function readMetadata({ isNine }: Pair, node: Node): void {
+  const { platter } = node;
+  node.disk =
+    platter.stored === 'Consistent' && platter.isPeerOutdated ? 'UpToDate' : platter.stored;
+  node.isUncompared = true;
+  node.isCrashed = platter.wasPrimary && node.exposed === null;
+  if (isNine) platter.wasPrimary = node.isCrashed;
+}
+
 /** False: the command fails. It does not if the peer then refuses the disk. */
 function attach(pair: Pair, node: Node): boolean {
   const [{ platter }, peer] = [node, pair.peerOf(node)];
   if (!node.isUp || hasDisk(node) || platter.isBroken) return hasDisk(node);
   const isConnected = node.link === 'Connected';
   if (isConnected ? !isLinked(pair) : node.isPrimary) return false;
-  node.disk =
-    platter.stored === 'Consistent' && platter.isPeerOutdated ? 'UpToDate' : platter.stored;
-  node.isUncompared = true;
+  readMetadata(pair, node);
   if (!isConnected) {
     node.peerDisk = platter.isPeerOutdated ? 'Outdated' : null;
     return true;
   }
-  const target = hasDisk(peer) ? targetOf([node, peer]) : null;
+  const target = hasDisk(peer) ? targetOf([node, peer], pair.isNine) : null;
   if (target === undefined || isForeign(pair, peer) || (target === peer && peer.isPrimary))
     node.disk = 'Diskless';
   else compare(pair, target);
@@ -348,18 +330,23 @@ function goOnWithout(pair: Pair, node: Node): void {
   node.exposed = peer.exposed;
 }
 
+/** A disk that differs already gets the block, but not what the service has written before it. */
+function store({ platter }: Node, write: Chain): void {
+  platter.writes = platter.writes === write.before ? write : extend(platter.writes);
+}
+
 /** False: the service gets an error. */
 function write(pair: Pair, node: Node): boolean {
-  if (node.isSuspended || node.pending !== null) return true;
+  if (node.isSuspended || node.isStarved || node.pending !== null) return true;
   const peer = pair.peerOf(node);
   for (const one of isLinked(pair) ? pair.nodes : [node])
     if (one.platter.isBroken) loseDisk(pair, one);
   const copies = (isLinked(pair) ? pair.nodes : [node]).filter(({ disk }) => disk === 'UpToDate');
+  if (node.owesGeneration && copies.length < 2) beginGeneration(node);
   const isBlocked = node.link === 'Connected' && !isLinked(pair) && node.peerDisk !== 'Diskless';
-  const [copy] = copies;
-  if (copy === undefined) return isBlocked;
+  if (copies.length === 0) return isBlocked || node.isStarved;
   const next = extend((node.disk === 'UpToDate' ? node : peer).platter.writes);
-  for (const { platter } of copies) platter.writes = next;
+  for (const one of copies) store(one, next);
   node.written += 1;
   if (isBlocked) node.pending = next;
   else pair.acknowledge(node, next);
@@ -368,6 +355,7 @@ function write(pair: Pair, node: Node): boolean {
 
 function promote(pair: Pair, node: Node, isForced: boolean, done: () => void): void {
   const peer = pair.peerOf(node);
+  const wasUpToDate = node.disk === 'UpToDate' || !pair.isNine;
   const finish = (): void => {
     if (isForced && hasDisk(node)) node.disk = 'UpToDate';
     if (node.disk === 'UpToDate') {
@@ -376,7 +364,9 @@ function promote(pair: Pair, node: Node, isForced: boolean, done: () => void): v
         true,
         node.platter.generation,
       ];
-      if (!isLinked(pair) || !hasDisk(peer)) beginGeneration(node);
+      if (!wasUpToDate) beginGeneration(node);
+      else if (!isLinked(pair) || !hasDisk(peer)) oweGeneration(pair, node);
+      node.discards = false;
       pair.note(node, 'is the primary');
       settle(pair);
     }
@@ -393,17 +383,3 @@ function promote(pair: Pair, node: Node, isForced: boolean, done: () => void): v
     finish();
   });
 }
-
-/** As `drbdsetup events2 --now --statistics` prints it. */
-export const eventsOf = (node: Node): string =>
-  [
-    node.isUp &&
-      `resource role:${node.isPrimary ? 'Primary' : 'Secondary'} suspended:${node.isSuspended ? 'fencing' : 'no'}`,
-    node.isUp &&
-      `device volume:0 minor:0 disk:${node.disk} size:1000 written:${String(node.written)} upper-pending:${node.pending === null ? '0' : '1'}`,
-    node.link !== 'StandAlone' && `connection connection:${node.link}`,
-    node.link !== 'StandAlone' && `peer-device volume:0 peer-disk:${node.peerDisk ?? 'DUnknown'}`,
-    '-',
-  ]
-    .flatMap((line) => (line === false ? [] : `exists ${line}`))
-    .join('\n');

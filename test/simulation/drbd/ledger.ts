@@ -1,7 +1,7 @@
-/** Checks that a service on DRBD has every acknowledged write, and that no resync destroys one. Only a forced grant may leave some behind. */
+/** Checks that a service on DRBD has every acknowledged write, that no resync destroys one, and that disks in sync are equal. Only a forced grant may leave some behind. */
 import type { Observation } from '../../../site/simulation/observation.ts';
 import type { CheckScene } from '../checkers/checker.ts';
-import { includes, type Chain } from './kernel.ts';
+import { includes, type Chain } from './node.ts';
 import type { Site } from './site.ts';
 
 export type Ledger = ReturnType<typeof writeLedger>;
@@ -33,6 +33,11 @@ export function writeLedger(sites: readonly Site[], scene: CheckScene) {
         book.orphans.push(book.acknowledged);
       }
       [book.acknowledged, book.acknowledgedMs] = [write, scene.nowMs()];
+    },
+    /** DRBD calls both disks up to date, so status says "in sync". */
+    expectEqualDisks: (): void => {
+      if (new Set(sites.map(({ node }) => node.platter.writes)).size > 1)
+        scene.report('the disks differ, although they count as in sync');
     },
     /** Both disks have the newest data, and the other site has stopped, so earlier forced grants excuse nothing more. */
     settle: (): void => book.forced.clear(),

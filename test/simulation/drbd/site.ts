@@ -7,6 +7,8 @@ import {
   type KeeperFacts,
   type KeeperMemory,
 } from '../../../site/data/drbd/decide/facts.ts';
+import { failingSteps, needsFreshStart } from '../../../site/data/drbd/decide/failed-writes.ts';
+import type { Repair } from '../../../site/data/drbd/decide/repair.ts';
 import { ringRecordOf, type RingRecord } from '../../../site/data/drbd/decide/ring-record.ts';
 import { stateIn } from '../../../site/data/drbd/decide/state.ts';
 import {
@@ -24,7 +26,9 @@ import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { skewed } from '../../../site/simulation/engine/streams.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
 import type { AskDaemon } from '../database/link.ts';
-import { eventsOf, type Kernels, type Node } from './kernel.ts';
+import { eventsOf } from './events.ts';
+import type { Kernels } from './kernel.ts';
+import { extend, type Node } from './node.ts';
 
 export interface DrbdWorld {
   readonly ring: Ring;
@@ -114,6 +118,7 @@ export function modelOf(world: DrbdWorld, site: Site): ServiceModel {
       const { isProven, isDisabled } = site;
       Object.assign(site, createSite(site.node), { isProven, isDisabled });
     },
+    isStopped: () => site.phase === null && site.action === null,
     monitor: () => {
       ensureKeeper(world, site);
       // The service fails when its writes do, or when it is killed.
@@ -143,7 +148,7 @@ export function runSite(world: DrbdWorld, site: Site): void {
 function finishStop({ kernels }: DrbdWorld, site: Site): void {
   const { node, stop } = site;
   // The service waits for its writes, and the demote waits for a promotion that still runs in the kernel.
-  if (stop?.isDue !== true || node.isSuspended || node.pending !== null) return;
+  if (stop?.isDue !== true || node.isSuspended || node.isStarved || node.pending !== null) return;
   site.phase &&= 'standby';
   if (site.handlers.length > 0) return;
   [site.isServing, site.stop] = [false, null];
@@ -235,7 +240,7 @@ function round(world: DrbdWorld, site: Site, keeper: Keeper): void {
       answered: site.phase,
       validUntilMs,
     });
-    perform(world, site, step, handlers);
+    perform(world, site, { step, facts, handlers });
     const hasNews =
       ring !== null &&
       (report === undefined || stableReportText(report) !== stableReportText(step.report));
@@ -261,13 +266,14 @@ const factsOf = (world: DrbdWorld, site: Site, ring: RingRecord | null): KeeperF
   ticket: world.ticket,
   id: resourceOf(world.ticket),
   resource: 'r0',
-  version: '8.4.11',
+  version: world.kernels.isNine ? '9.2.18' : '8.4.11',
   phase: site.phase === 'promoted' ? 'promoted' : site.phase === 'standby' ? 'standby' : 'promote',
-  drbd: stateIn(eventsOf(site.node)),
+  drbd: stateIn(eventsOf(world.kernels, site.node)),
   isAhead: site.node.platter.isAhead,
   ring,
   isFenceAsked: site.handlers.length > 0,
   misconfiguration: null,
+  weakSetting: null,
   unreadable: null,
   isProven: site.isProven,
   isIntact: site.notes.isIntact,
@@ -279,13 +285,13 @@ const factsOf = (world: DrbdWorld, site: Site, ring: RingRecord | null): KeeperF
   failures: [],
 });
 
-function perform(
-  { kernels, ring }: DrbdWorld,
-  site: Site,
-  step: KeeperStep,
-  handlers: Site['handlers'],
-): void {
-  const { node } = site;
+interface Round {
+  readonly step: KeeperStep;
+  readonly facts: KeeperFacts;
+  readonly handlers: Site['handlers'];
+}
+
+function perform({ kernels, ring }: DrbdWorld, site: Site, { step, facts, handlers }: Round): void {
   const { history, fence, writes, repair } = step;
   site.notes = { stopsAtMs: step.memory.stopsAtMs, ...history };
   site.isProven = history.isProven;
@@ -294,19 +300,44 @@ function perform(
     site.handlers = site.handlers.filter((one) => one !== handler);
     ring.time.after(skewed(kernels.random, 10, 1500), () => handler(fence === 'fenced'));
   }
-  if (writes === 'resume') kernels.resume(node);
-  if (writes === 'fail') {
-    kernels.note(node, 'fails its suspended writes');
-    // The service is killed first, so nobody hears of the pending write.
-    [site.isServing, node.pending, site.notes.isIntact] = [false, null, node.disk === 'UpToDate'];
-    kernels.disconnect(node);
+  if (writes === 'resume') kernels.resume(site.node);
+  if (writes === 'fail') failWrites(kernels, site, facts);
+  if (repair !== null) runRepair(kernels, site, repair, facts);
+}
+
+function failWrites(kernels: Kernels, site: Site, { version, drbd }: KeeperFacts): void {
+  const { node } = site;
+  kernels.note(node, 'fails its suspended writes');
+  // The service is killed first, so nobody hears of the pending write.
+  [site.isServing, node.pending] = [false, null];
+  kernels.disconnect(node);
+  for (const step of drbd === null ? [] : failingSteps(version, drbd)) {
+    if (step === 'begin-generation' && !node.platter.isAhead) kernels.beginGeneration(node);
+    if (step === 'demote') kernels.demote(node);
+    if (step !== 'detach') continue;
+    site.notes.isIntact = node.disk === 'UpToDate';
     kernels.loseDisk(node);
     kernels.resume(node);
-    node.exposed = null;
+    // No disk has the generation that it serves now.
+    node.exposed = extend(null);
   }
-  if (repair === null || site.keeper === null) return;
-  if (repair !== 'attach') kernels.disconnect(node);
-  if (repair.endsWith('attach'))
-    site.keeper.attachFailure = kernels.attach(node) ? null : 'the attach has failed';
-  else [node.link, node.discards] = ['Connecting', repair === 'connect-and-discard'];
+}
+
+function runRepair(kernels: Kernels, site: Site, repair: Repair, facts: KeeperFacts): void {
+  const [{ node, keeper }, { version, drbd }] = [site, facts];
+  if (keeper === null || drbd === null) return;
+  if (!repair.endsWith('attach')) {
+    kernels.disconnect(node);
+    // DRBD 9 keeps an offer to discard until a handshake or a promotion.
+    const isOffered = repair === 'connect-and-discard' || (kernels.isNine && node.discards);
+    return void Object.assign(node, { link: 'Connecting', discards: isOffered });
+  }
+  const isProbed = needsFreshStart(version, drbd);
+  keeper.attachFailure = 'the attach has failed';
+  if (isProbed && node.platter.isBroken) return;
+  const isFresh = isProbed && node.platter.wasPrimary;
+  if (isFresh || repair !== 'attach') kernels.disconnect(node);
+  if (isFresh) kernels.renew(node);
+  if (kernels.attach(node)) keeper.attachFailure = null;
+  if (isFresh) node.link = 'Connecting';
 }

@@ -42,6 +42,38 @@ const rows = [
     '',
     'drbd-grant-is-forced',
   ],
+  [
+    'drbd-keeps-failed-write',
+    'DRBD 9 is demoted without a new generation, so a failed write stays on one disk',
+    'failed-writes.ts',
+    "['begin-generation', 'demote']",
+    "['demote']",
+    'drbd-9-all-networks-fail',
+  ],
+  [
+    'drbd-forgets-crash',
+    'DRBD 9 attaches the disk of a former primary without a resync',
+    'failed-writes.ts',
+    '!drbd.isPrimary &&',
+    'false &&',
+    'drbd-9-disk-fails-with-its-link',
+  ],
+  [
+    'drbd-doubts-for-ever',
+    'a standby that was Consistent for a moment refuses the failover',
+    'step.ts',
+    "passage === 'consistent' &&",
+    'false &&',
+    'drbd-9-holder-loses-its-power',
+  ],
+  [
+    'drbd-yields-to-stale-disk',
+    'a holder whose disk is refused may overwrite the other one',
+    'describe.ts',
+    'refusal === null &&',
+    '',
+    'drbd-9-holder-returns-with-a-stale-disk',
+  ],
 ] as const;
 
 export const drbdMutants = rows.map(([name, recreates, file, find, replace, theme]): Mutant => ({

@@ -73,9 +73,9 @@ Options:
                    of the theme, and no directed plans. Themes and directed plans
                    have the same names.
                    The theme "witness" has freely drawn rings with a witness;
-                   "postgres" and "postgres-recovery" run a database, and "drbd" a
-                   service on DRBD; "locations" has faults of whole locations, and
-                   "slow-links" a database under bulk loads
+                   "postgres" and "postgres-recovery" run a database, and "drbd" and
+                   "drbd-9" a service on DRBD; "locations" has faults of whole
+                   locations, and "slow-links" a database under bulk loads
   --plan NAME      one directed plan; with FILE.json, one that was kept
   --trace          with every event: true time, member, ticket, state and term,
                    what happened and why

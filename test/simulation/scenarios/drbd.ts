@@ -40,7 +40,12 @@ const powerCut = (at: string, atMs: number, forMs: number): PlanItem => ({
 const withLongLease = (...items: PlanItem[]): Plan =>
   drbdPlan({ items, ticket: { expireMs: 40_000 } });
 
-export const drbdScenarios: readonly Scenario[] = [
+const withoutRing = (atMs: number, forMs: number): PlanItem[] => [
+  cut('A', 'BC', atMs, forMs),
+  cut('B', 'C', atMs, forMs),
+];
+
+const withEightFour: readonly Scenario[] = [
   {
     name: 'drbd-holder-is-cut-off',
     story:
@@ -91,4 +96,53 @@ export const drbdScenarios: readonly Scenario[] = [
       isForced: true,
     } as PlanItem),
   },
+  {
+    name: 'drbd-all-networks-fail',
+    story:
+      "A write fails that only the holder's disk has, and the disks meet again before either is promoted. They must become equal.",
+    plan: withLongLease(
+      trouble('broken link', 'A', 15_000, 60_000),
+      ...withoutRing(15_000, 90_000),
+    ),
+  },
+  {
+    name: 'drbd-disk-fails-with-its-link',
+    story:
+      "The holder's disk fails with a write that its dead link has not carried. It must not be acknowledged, and the disks must become equal.",
+    plan: withLongLease(
+      trouble('broken link', 'A', 15_000, 60_000),
+      trouble('failed disk', 'A', 15_300, 20_000),
+      ...withoutRing(15_000, 90_000),
+    ),
+  },
+  {
+    name: 'drbd-holder-loses-its-power',
+    story: 'The standby must take over, also if DRBD has doubted its disk for a moment.',
+    plan: withLongLease(
+      trouble('broken link', 'A', 15_000, LASTING_MS),
+      powerCut('A', 15_000, LASTING_MS),
+    ),
+  },
+  {
+    name: 'drbd-holder-returns-with-a-stale-disk',
+    story:
+      "The ring still has the standby as behind when the holder's disk fails. The standby then has the only current disk, and must not offer to discard it.",
+    plan: withLongLease(
+      trouble('broken link', 'A', 15_000, 15_000),
+      trouble('hung keeper', 'A', 29_900, 1000),
+      trouble('failed disk', 'A', 49_000, 10_000),
+      powerCut('A', 54_000, 10_000),
+      trouble('broken link', 'A', 54_000, 80_000),
+      ...[70, 85, 100, 115].map((atS) => trouble('disconnect by hand', 'B', 1000 * atS, 1000)),
+    ),
+  },
+];
+
+export const drbdScenarios: readonly Scenario[] = [
+  ...withEightFour,
+  ...withEightFour.map((one) => ({
+    ...one,
+    name: one.name.replace('drbd-', 'drbd-9-'),
+    plan: { ...one.plan, isDrbd9: true },
+  })),
 ];

@@ -293,6 +293,8 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
 function monitor({ settings }: AgentsScene, service: Service): number {
   service.isProbed = true;
   if (service.state === 'stopped') service.hasFailed = false;
+  if (service.role === 'started' && settings().model?.isStopped?.() === true)
+    service.role = 'stopped';
   if (settings().model?.monitor() !== false) return MONITOR_CODES[service.role];
   return service.role === 'promoted' ? OCF.failedPromoted : OCF.generic;
 }
