@@ -3,6 +3,14 @@
 
 // `first` names the longest files of a suite, longest first, so that no worker is left alone with one at the end.
 
+const machines = {
+  folder: 'test/machines',
+  // Each holder gets a core, because one that stalls loses its lease.
+  workers: 2,
+  first: ['faults', 'manual', 'hosts'],
+  globalSetup: 'test/machines/image.ts',
+};
+
 export const tiers = {
   /** `npm test`. Its files share their modules. Use `vi.spyOn` instead of `vi.mock`, which needs all of them loaded again. */
   quick: {
@@ -83,12 +91,7 @@ export const tiers = {
       workers: 3,
       globalSetup: 'test/packages/hosts/shared-folder.ts',
     },
-    machines: {
-      folder: 'test/machines',
-      // Each holder gets a core, because one that stalls loses its lease.
-      workers: 2,
-      first: ['faults', 'manual', 'hosts'],
-      globalSetup: 'test/machines/image.ts',
-    },
+    machines: { ...machines, provide: { drbdMajor: 8 } },
+    'machines-drbd-9': { ...machines, provide: { drbdMajor: 9 } },
   },
 };

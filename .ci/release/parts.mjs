@@ -21,6 +21,7 @@ const suites = {
   timing: 'alone',
   tuned: 'alone',
   machines: 'alone',
+  'machines-drbd-9': 'alone',
   // Its daemons must restart within what is left of a lease, which can be less than 4 s.
   rings: 'alone',
   postgres: 1.5,
@@ -46,7 +47,13 @@ const suites = {
   oracles: 'background',
 };
 
-const installsOf = { hosts: ['ci', 'hosts'], machines: ['machines'], seeds: [], fuzz: [] };
+const installsOf = {
+  hosts: ['ci', 'hosts'],
+  machines: ['machines'],
+  'machines-drbd-9': ['machines'],
+  seeds: [],
+  fuzz: [],
+};
 const suite = ([name, cores]) => ({
   name,
   cores,

@@ -1,4 +1,4 @@
-/** MariaDB on DRBD goes through twelve moves and faults, while a client writes. No operator acts. */
+/** MariaDB on two volumes of DRBD goes through moves and faults, while a client writes. No operator acts. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import {
@@ -6,8 +6,10 @@ import {
   byCommand,
   commitAt,
   cutOff,
+  cutOneWay,
   holder,
   inTurn,
+  members,
   move,
   powerCut,
   repaired,
@@ -16,18 +18,26 @@ import {
   type Role,
   type Step,
 } from '../lab/faults.ts';
-import type { Host } from '../lab/host.ts';
 import { playOrdeal, type Trials } from '../lab/ordeal.ts';
-import { describeWith } from '../support/requirements.ts';
-import { dataFileOf, failDisk } from './machine.ts';
+import { differingBlocks, drbdAt } from './disks.ts';
+import { diskFileOf, failDisk } from './machine.ts';
 import { protectService } from './page.ts';
-import { until, useScene, type DrbdStage } from './scene.ts';
+import { LOG_FOLDER } from './rings.ts';
+import {
+  describeMachines,
+  sitesOf,
+  until,
+  untilInSync,
+  useScene,
+  type DrbdStage,
+} from './scene.ts';
 import { brokenLink, cutOffHolder, hostOf, servesAt, statusSays } from './steps.ts';
 
+/** That of the redo log. The other volume keeps working. */
 const failedDisk =
   (who: Role): Fault =>
   (stage) =>
-    failDisk(hostOf(who, stage));
+    failDisk(hostOf(who, stage), 1);
 
 const worksAlone = inTurn(statusSays(/UNPROTECTED/), commitAt(holder));
 const worksWithoutDisk = inTurn(
@@ -46,20 +56,58 @@ const hangingReplacement = byCommand(
 const splitBrain = inTurn(
   // DRBD refuses the promotion until this site, too, has noticed the broken link.
   (stage) =>
-    until('the standby to lose the connection', () =>
-      hostOf(standby, stage).say('drbdadm cstate r0 | grep WFConnection'),
+    until(
+      'the standby to lose the connection',
+      async () => !(await drbdAt(hostOf(standby, stage))).isConnected,
     ),
-  byCommand(standby, 'dmesg --clear && drbdadm primary --force r0 && drbdadm secondary r0'),
+  byCommand(
+    standby,
+    'dmesg --clear && drbdadm primary --force r0 && dd if=/dev/drbd0 of=/dev/drbd0 bs=4k count=1 oflag=direct && drbdadm secondary r0',
+  ),
 );
 const settlesSplitBrain: Step = (stage) =>
   until('DRBD to settle the split brain', () =>
     hostOf(standby, stage).say('dmesg | grep "Split-Brain detected, manually solved"'),
   );
 
+const untilDemoted: Step = (stage) =>
+  until('the demotion', async () => (await drbdAt(hostOf(holder, stage))).role === 'Secondary');
+
+const equalDisks: Step = async ({ lab }) => {
+  await untilInSync(lab);
+  expect(await differingBlocks(sitesOf(lab)), 'blocks that differ').toEqual([]);
+};
+
+/** It overwrites one block without a flush, which would fail in any case, and notes each success. Nothing else writes to that block. */
+const directWriter = byCommand(
+  holder,
+  `rm -f noted; dd if=/dev/zero of=${LOG_FOLDER}/direct bs=4k count=1 conv=notrunc,fsync
+  (for n in {1..2000}; do
+    dd of=${LOG_FOLDER}/direct bs=4k oflag=direct conv=nocreat,notrunc,sync <<<"direct write $n" || exit
+    echo $n >>noted; sleep 0.2
+  done) &>/dev/null &
+  for _ in {1..300}; do [ -s noted ] && break; sleep 0.1; done; [ -s noted ]`,
+);
+
+const standbyHasNotedWrites: Step = async (stage) => {
+  const noted = Number(await hostOf(holder, stage).say('tail -n 1 noted'));
+  const disk = readFileSync(diskFileOf(hostOf(standby, stage), 1), 'latin1');
+  expect(Number(/direct write (\d+)/.exec(disk)?.[1])).toBeGreaterThanOrEqual(noted);
+};
+
+/** No site can be promoted until the disks have met again, so no write of the service starts a resync. */
+const lossOfAllNetworks = (...more: readonly Step[]): Step[] => [
+  directWriter,
+  cutOneWay(members, members, 'th dport 9929'),
+  repaired(brokenLink, ...more, untilDemoted, standbyHasNotedWrites),
+  equalDisks,
+];
+
 // The keeper waits longer each time before it attaches a disk that has failed recently, so those faults are far apart.
 const trials: Trials<DrbdStage> = {
   'a failed disk at the holder': { steps: [worksWithoutDisk] },
   'a failed disk at the standby': { steps: [failedDisk(standby), worksAlone] },
+  'the loss of all networks': { steps: lossOfAllNetworks() },
   'a move': { steps: [move(standby, arbitrators)], endsAt: standby },
   'a broken link': { steps: [brokenLink, worksAlone] },
   'a cut-off standby': { steps: [cutOff(standby), worksAlone] },
@@ -82,22 +130,22 @@ const trials: Trials<DrbdStage> = {
   'a split brain with a standby that is behind': {
     steps: [repaired(brokenLink, worksAlone, splitBrain), settlesSplitBrain],
   },
+  'a failed disk at the holder, together with all networks': {
+    steps: lossOfAllNetworks(failedDisk(holder)),
+  },
 };
 
-describeWith(['root', 'user-mode-linux'], 'faults', () => {
+describeMachines('faults', () => {
   const scene = useScene();
 
-  test('geo drbd protect starts the service', () => protectService(scene));
+  test('geo drbd protect starts the service', () => protectService(scene, 'twoVolumes'));
 
   playOrdeal({ trials, subject: () => scene });
 
   test('afterwards, both disks have the same bytes', async () => {
-    const last = hostOf(holder, await scene.settle());
-    await scene.cloud.say(`geo revoke shop ${last.name}`);
-    await until('the demotion', () => last.say('grep ro:Secondary/Secondary /proc/drbd'));
-    const bytes = 1024 * Number(await last.say("awk '/drbd0/ { print $3 }' /proc/partitions"));
-    const dataOf = (site: Host) => readFileSync(dataFileOf(site)).subarray(0, bytes);
-    expect(bytes).toBeGreaterThan(0);
-    expect(dataOf(scene.paris).equals(dataOf(scene.lyon))).toBe(true);
+    const stage = await scene.settle();
+    await scene.cloud.say(`geo revoke shop ${stage.holder}`);
+    await untilDemoted(stage);
+    await equalDisks(stage);
   });
 });

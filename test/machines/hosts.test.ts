@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { holder, move, standby } from '../lab/faults.ts';
 import { expectNoHarm, playOrdeal, suffer } from '../lab/ordeal.ts';
-import { describeWith } from '../support/requirements.ts';
 import { pause, WATCHDOG } from './machine.ts';
 import { protectService, put, type } from './page.ts';
 import {
+  describeMachines,
   expectStopped,
   serverAt,
   until,
@@ -59,11 +59,11 @@ async function pauseUntilFailover(stage: DrbdStage): Promise<void> {
   await site.say(`date --set @${String(Math.round(Date.now() / 1000))}`);
 }
 
-describeWith(['root', 'user-mode-linux'], 'whole machines', () => {
+describeMachines('whole machines', () => {
   const scene = useScene();
 
   test('the service starts at sites with a watchdog', () =>
-    protectService(scene, `watchdog = ${WATCHDOG}`));
+    protectService(scene, 'withoutDrbd', `watchdog = ${WATCHDOG}`));
 
   playOrdeal<DrbdStage>({
     subject: () => scene,

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Makes `root.img`, the root disk of the machines, and in `files` what it has beyond Debian's system. Run it in a new mount namespace.
-# Arguments: a folder with a Debian system, the package of geobooth, and a folder for the results.
+# Arguments: a folder with a Debian system, the package of geobooth, a folder for the results, and for DRBD 9 a folder with its modules.
 set -euo pipefail
 system=$1 package=$2 here=$(dirname "$0")
 # That folder does not exist in the new system.
@@ -15,6 +15,12 @@ chroot root dpkg --install /tmp/geobooth.deb
 rm root/tmp/geobooth.deb root/etc/hostname
 mkdir -p root/usr/lib/modules
 cp -a /usr/lib/uml/modules/. root/usr/lib/modules
+if [ $# = 4 ]; then
+  kernel=$(ls /usr/lib/uml/modules)
+  rm "root/usr/lib/modules/$kernel/kernel/drivers/block/drbd/drbd.ko"
+  install -D -m 644 -t "root/usr/lib/modules/$kernel/updates" "$4"/*.ko
+  chroot root depmod "$kernel"
+fi
 
 cp "$here/shell.pl" root/usr/local/sbin
 cat >root/usr/local/sbin/lab-start <<'END'
@@ -28,9 +34,9 @@ route add default via $lab_gateway
 addr add 10.9.0.1/30 dev vec1
 link set vec1 up
 LINES
-# The device mapper lets a test make the disk fail.
+# The device mapper lets a test make a disk fail.
 modprobe dm-mod
-dmsetup create --noudevsync data --table "0 $(</sys/block/ubdb/size) linear /dev/ubdb 0"
+for disk in ubdb ubdc; do dmsetup create --noudevsync $disk --table "0 $(</sys/block/$disk/size) linear /dev/$disk 0"; done
 END
 chmod +x root/usr/local/sbin/lab-start
 cat >root/etc/systemd/system/lab.service <<'END'

@@ -1,10 +1,9 @@
 /** LINBIT's agent with geobooth's handler, at an embedded site and at a Pacemaker site. */
 import { expect, test } from 'vitest';
 import { expectNoHarm, suffer } from '../lab/ordeal.ts';
-import { describeWith } from '../support/requirements.ts';
 import { prepareDisks, put, restoreRing, type } from './page.ts';
 import { withoutDrbd } from './rings.ts';
-import { serverAt, until, untilStatus, useScene } from './scene.ts';
+import { describeMachines, serverAt, until, untilStatus, useScene } from './scene.ts';
 import { cutOffHolder } from './steps.ts';
 
 const COROSYNC = `totem {
@@ -52,7 +51,7 @@ const ringFile = withoutDrbd
 `,
   );
 
-describeWith(['root', 'user-mode-linux'], "LINBIT's agent", () => {
+describeMachines("LINBIT's agent", () => {
   const scene = useScene();
 
   test('is not called ready without the handler', async () => {

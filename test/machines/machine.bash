@@ -4,7 +4,8 @@
 set -eu
 name=$1 folder=$2 image=$3 address=$4 gateway=$5 processor=$6
 cd "$folder"
-truncate --size=96M data.img
+truncate --size=96M ubdb.img
+truncate --size=32M ubdc.img
 
 # The bridge leads to the lab. The second interface reaches only this namespace, so no fault of the lab's network cuts it.
 # The kernel's driver drops packets that have not been split into segments.
@@ -21,7 +22,7 @@ hardware=$(printf ':%02x' ${address//./ })
 options=(
   mem=768M uml_dir=. con=null con0=null,fd:1 quiet
   # Each machine writes to a copy-on-write file of its own.
-  "ubd0=root.cow,$image" ubd1=data.img root=/dev/ubda rw
+  "ubd0=root.cow,$image" ubd1=ubdb.img ubd2=ubdc.img root=/dev/ubda rw
   "vec0:transport=tap,ifname=public,mac=06:00$hardware" "vec1:transport=tap,ifname=private,mac=06:01$hardware"
   # With a periodic tick, a pause can stop the clocks: see machine.ts.
   nohz=off highres=off

@@ -11,10 +11,13 @@ import { waitUntil } from '../support/wait-until.ts';
 
 /** Reaches a machine from the namespace in which its kernel runs, and from nowhere else. */
 const PRIVATE_ADDRESS = '10.9.0.1';
-export const DATA_DISK = '/dev/dm-0';
+/** The disks for DRBD, by the number of their volume. */
+const DISKS = ['ubdb', 'ubdc'];
+export const deviceOf = (volume: number): string => `/dev/dm-${String(volume)}`;
 /** The kernel's softdog. The first device is that of User-Mode Linux itself, which needs a helper outside. */
 export const WATCHDOG = '/dev/watchdog1';
-export const dataFileOf = ({ folder }: Host): string => join(folder, 'data.img');
+export const diskFileOf = ({ folder }: Host, volume: number): string =>
+  join(folder, `${DISKS[volume]}.img`);
 export const consoleOf = ({ folder }: Pick<Host, 'folder'>): string =>
   readFileSync(join(folder, 'console.log'), 'utf8');
 
@@ -78,12 +81,13 @@ export async function pause(machine: Host): Promise<Repair> {
   };
 }
 
-/** Every access to the data disk fails, until it is repaired or the machine boots. */
-export async function failDisk(machine: Host): Promise<Repair> {
+/** Every access to the disk of that volume fails, until it is repaired or the machine boots. */
+export async function failDisk(machine: Host, volume: number): Promise<Repair> {
+  const disk = DISKS[volume];
   const mapTo = async (target: string) =>
     void (await machine.say(
-      `dmsetup load data --table "0 $(</sys/block/ubdb/size) ${target}" && dmsetup resume --noudevsync data`,
+      `dmsetup load ${disk} --table "0 $(</sys/block/${disk}/size) ${target}" && dmsetup resume --noudevsync ${disk}`,
     ));
   await mapTo('error');
-  return () => mapTo('linear /dev/ubdb 0');
+  return () => mapTo(`linear /dev/${disk} 0`);
 }

@@ -5,21 +5,34 @@
 import { expect, test } from 'vitest';
 import { commitAt, holder, powerCut, repaired } from '../lab/faults.ts';
 import { expectNoHarm, suffer } from '../lab/ordeal.ts';
+import { oneLine } from '../lab/until.ts';
 import { commitsIn } from '../lab/writes.ts';
-import { describeWith } from '../support/requirements.ts';
+import { differingBlocks } from './disks.ts';
+import { deviceOf } from './machine.ts';
 import { prepareDisks, put, restoreRing, type } from './page.ts';
 import { example } from './rings.ts';
-import { expectStopped, serverAt, until, untilStatus, useScene } from './scene.ts';
+import {
+  describeMachines,
+  untilInSync,
+  drbdMajor,
+  expectStopped,
+  serverAt,
+  until,
+  untilStatus,
+  useScene,
+} from './scene.ts';
 import { brokenLink, servesAt, statusSays } from './steps.ts';
 
-describeWith(['root', 'user-mode-linux'], 'the page on DRBD', () => {
+describeMachines('the page on DRBD', () => {
   const scene = useScene();
 
   test('starts MariaDB on two blank disks', async () => {
     await prepareDisks(scene);
     await restoreRing(scene, 'bareTicket');
     await put(scene.paris, 'ring.yaml', example);
-    expect(await type(scene, 'Start the service')).toMatch(/primary +8\.4\.\d+ +r0 /);
+    expect(await type(scene, 'Start the service')).toMatch(
+      new RegExp(`primary +${String(drbdMajor)}\\.\\d+\\.\\d+ +r0 `),
+    );
     expect((await expectNoHarm(scene)).holder).toBe('paris');
   });
 
@@ -45,6 +58,31 @@ describeWith(['root', 'user-mode-linux'], 'the page on DRBD', () => {
       server,
       file,
     ]);
+  });
+
+  test('the advice after a verify repairs the difference, even if nothing is written', async () => {
+    const { lab, paris, lyon, cloud } = scene;
+    const server = await serverAt(paris);
+    for (const site of [paris, lyon])
+      await site.say("sed -i 's/protocol C;/& verify-alg crc32c;/' /etc/drbd.d/r0.res");
+    await paris.say(
+      `drbdadm adjust r0 && kill -STOP ${server} && fsfreeze --freeze /var/lib/mysql`,
+    );
+    await lyon.say(
+      `drbdadm adjust r0; dd if=/dev/urandom of=${deviceOf(0)} bs=4k seek=24000 count=1 oflag=direct`,
+    );
+    await paris.say('drbdadm verify r0');
+    await untilStatus(lab, /differ between the two disks/);
+    await untilInSync(lab);
+    const { stdout } = await cloud.run('geo status');
+    expect(stdout).not.toContain('in sync');
+    await lyon.say(
+      /differ between.*?"(drbdadm [^"]*)"/.exec(oneLine(stdout))?.[1] ?? expect.fail(stdout),
+    );
+    await untilStatus(lab, /ready, in sync/);
+    expect(await differingBlocks([paris, lyon])).toEqual([]);
+    await paris.say(`fsfreeze --unfreeze /var/lib/mysql && kill -CONT ${server}`);
+    await expectNoHarm(scene);
   });
 
   test('writes resume if the link breaks while the daemon restarts, and the stale disk is not promoted after a power cut', async () => {

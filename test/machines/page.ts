@@ -3,8 +3,8 @@ import { expect, inject } from 'vitest';
 import { drbdPage, drbdResource } from '../interop/chapter/typed-pages.ts';
 import type { Host } from '../lab/host.ts';
 import { expectNoHarm } from '../lab/ordeal.ts';
-import { DATA_DISK } from './machine.ts';
-import { restoreMember, type SavedRings } from './rings.ts';
+import { deviceOf } from './machine.ts';
+import { LOG_FOLDER, restoreMember, type SavedRings } from './rings.ts';
 import { until, type Scene } from './scene.ts';
 
 export const put = (site: Host, path: string, text: string) =>
@@ -21,11 +21,36 @@ export async function type({ lab }: Scene, section: string, more = ''): Promise<
 export async function prepareDisks(scene: Scene): Promise<void> {
   const { paris, lyon } = scene;
   const resource = drbdResource
-    .replace('/dev/sda', DATA_DISK)
+    .replace('/dev/sda', deviceOf(0))
     .replace('10.0.0.1', paris.address)
     .replace('10.0.0.2', lyon.address);
   for (const site of [paris, lyon]) await put(site, '/etc/drbd.d/r0.res', resource);
   await type(scene, 'Prepare the disks');
+}
+
+/** Adds a volume as the page says, and moves the redo log to it. */
+async function addLogVolume({ paris, lyon }: Scene): Promise<void> {
+  const volumes = [0, 1].map(
+    (volume) =>
+      `  volume ${String(volume)} { device /dev/drbd${String(volume)}; disk ${deviceOf(volume)}; meta-disk internal; }\n`,
+  );
+  for (const site of [paris, lyon]) {
+    const file = await site.say('cat /etc/drbd.d/r0.res');
+    await put(
+      site,
+      '/etc/drbd.d/r0.res',
+      file.replace(/ {2}device [^]*internal;\n/, volumes.join('')),
+    );
+    await put(
+      site,
+      '/etc/mysql/conf.d/log.cnf',
+      `[mariadbd]\ninnodb_log_group_home_dir = ${LOG_FOLDER}`,
+    );
+    await site.say('drbdadm create-md r0/1 && drbdadm adjust r0');
+  }
+  await paris.say(`set -e; drbdadm primary --force r0/1; mkfs.ext4 -q /dev/drbd1
+    mount /dev/drbd0 /mnt; mkdir /mnt/log; mount /dev/drbd1 /mnt/log
+    mv /mnt/ib_logfile0 /mnt/log; chown mysql: /mnt/log; umount /mnt/log /mnt`);
 }
 
 /** `settings`: further local settings of the members, by their names. */
@@ -44,9 +69,14 @@ export async function restoreRing(
 }
 
 /** Leads from blank disks to a protected service at paris, with `geo drbd protect` instead of the key `drbd`. */
-export async function protectService(scene: Scene, settings = ''): Promise<void> {
+export async function protectService(
+  scene: Scene,
+  ring: 'withoutDrbd' | 'twoVolumes',
+  settings = '',
+): Promise<void> {
   await prepareDisks(scene);
-  await restoreRing(scene, 'withoutDrbd', { paris: settings, lyon: settings });
+  if (ring === 'twoVolumes') await addLogVolume(scene);
+  await restoreRing(scene, ring, { paris: settings, lyon: settings });
   await Promise.all([scene.paris, scene.lyon].map((site) => site.say('geo drbd protect shop r0')));
   expect((await expectNoHarm(scene)).holder).toBe('paris');
 }

@@ -26,6 +26,21 @@ export const withoutDrbd = example
     '$1, monitor: { interval: 60s, timeout: 60s } }\n        meta: { validate-at-standby: false }',
   );
 
+export const LOG_FOLDER = '/var/lib/mysql/log';
+
+/** MariaDB's redo log, which every commit waits for, is on a second volume. */
+const twoVolumes = withoutDrbd
+  .replace(
+    / {6}- name: shopdata\n(?: {8}.*\n)+/,
+    (data) =>
+      data +
+      data
+        .replace('shopdata', 'shoplog')
+        .replace('drbd0', 'drbd1')
+        .replace('/var/lib/mysql', LOG_FOLDER),
+  )
+  .replace('expire: 60', 'expire: 75');
+
 /** The files of each member by its name, as an archive in base64. */
 export type SavedRing = Readonly<Record<string, string>>;
 export type SavedRings = Awaited<ReturnType<typeof saveRings>>;
@@ -39,6 +54,7 @@ export async function saveRings(layers: string) {
   return {
     bareTicket: await saveRing(layers, example.replace(/^ {4}start-at:[^]*/m, '')),
     withoutDrbd: await saveRing(layers, withoutDrbd),
+    twoVolumes: await saveRing(layers, twoVolumes),
   };
 }
 

@@ -12,7 +12,10 @@ import {
   type Claim,
   twoWritersMs,
 } from '../lab/writes.ts';
+import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import { differingBlocks, drbdAt, STATE } from './disks.ts';
+import { needsOf } from './image.ts';
 import { consoleOf, withKernel } from './machine.ts';
 import { inContainer, MEMBERS } from './rings.ts';
 
@@ -34,6 +37,11 @@ export interface Scene extends Subject<DrbdStage> {
 export interface DrbdStage extends Stage {
   readonly ledger: MariadbClient;
 }
+
+export const drbdMajor = inject('drbdMajor');
+
+export const describeMachines = (title: string, body: () => void): void =>
+  describeWith(needsOf(drbdMajor), `${title}, with DRBD ${String(drbdMajor)}`, body);
 
 /** Boots the hosts before the first test of a file. Each test continues where the previous one has ended. */
 export function useScene(): Scene {
@@ -94,19 +102,19 @@ async function startScene(): Promise<Scene> {
   };
 }
 
-/** Waits until the service runs, both disks are in sync, and status says so. */
+/** Waits until the service runs, and status says that the disks are in sync. They must then have the same bytes. */
 async function settle(
   lab: Lab,
   ledger: MariadbClient,
   claims: readonly Claim<boolean>[],
 ): Promise<DrbdStage> {
-  for (const site of SITES)
-    await until(`DRBD to be in sync at ${site}`, () =>
-      lab.say(site, 'grep "cs:Connected .* ds:UpToDate/UpToDate" /proc/drbd'),
-    );
+  await untilInSync(lab);
   const status = await untilStatus(lab, /^shop up at [^(;]*; next: \w+ \(ready, in sync\)/);
   const [, name = '', next = ''] = /^shop up at (\w+).*?; next: (\w+)/.exec(status) ?? [];
-  await ledger.nextCommit([lab.host(name).address]);
+  const nextCommit = () => ledger.nextCommit([lab.host(name).address]);
+  await nextCommit();
+  const differing = await differingBlocks(sitesOf(lab), () => nextCommit().then(nextCommit));
+  expect(differing, 'blocks that differ').toEqual([]);
   await expectStopped(lab.host(next));
   // DRBD must fail the suspended writes of a former holder, so even one that it acknowledges late is too many.
   const byAnswer = ledger.writes().map((write) => ({ ...write, startMs: write.endMs }));
@@ -120,8 +128,7 @@ async function settle(
 }
 
 async function logsOf({ paris, lyon, cloud }: Scene): Promise<string> {
-  const line =
-    'hostname; cat /proc/drbd; journalctl -n 60 -t boothd -t geobooth-drbd -t pacemaker-controld; journalctl -k -n 25';
+  const line = `hostname; ${STATE}; journalctl -n 60 -t boothd -t geobooth-drbd -t pacemaker-controld; journalctl -k -n 60`;
   const texts = await Promise.allSettled([
     cloud.run('geo status; geo history'),
     ...[paris, lyon].map((site) => site.exec('bash', ['-c', line])),
@@ -142,9 +149,16 @@ export const untilStatus = (lab: Lab, pattern: RegExp) =>
     return text;
   });
 
+export const sitesOf = (lab: Lab): Host[] => SITES.map((name) => lab.host(name));
+
+export async function untilInSync(lab: Lab): Promise<void> {
+  for (const site of sitesOf(lab))
+    await until(`DRBD to be in sync at ${site.name}`, async () => (await drbdAt(site)).isInSync);
+}
+
 export async function expectStopped(site: Host): Promise<void> {
-  const line = 'pgrep mariadbd; grep drbd0 /proc/mounts; grep ro:Primary/ /proc/drbd; echo none';
-  expect(await site.say(line)).toBe('none');
+  expect(await site.say('pgrep mariadbd; grep /dev/drbd /proc/mounts; echo none')).toBe('none');
+  expect((await drbdAt(site)).role).not.toBe('Primary');
 }
 
 export const serverAt = (site: Host) => site.say('pgrep mariadbd');

@@ -59,6 +59,9 @@ export const hasPacemakerPlans =
 /** Further CIBs to validate, such as those of bug reports. */
 export const moreCibs = outsideFolder('GEOBOOTH_MORE_CIBS', 'shared/reports');
 
+/** Debian has no package of DRBD 9's modules, and they are under the GPL, so they stay outside this repository. */
+export const drbd9Modules = process.env['GEOBOOTH_DRBD9_MODULES'] || null;
+
 const isExecutable = (path: string): boolean => {
   try {
     accessSync(path, constants.X_OK);
@@ -177,6 +180,10 @@ const checks = {
       : "no agents of booth, install Debian's package booth-pacemaker",
   'user-mode-linux': () =>
     needPrograms(['linux.uml', 'mmdebstrap', 'mariadb', 'nft'], 'run .ci/install machines'),
+  'drbd-9': () =>
+    drbd9Modules === null
+      ? "name a folder with DRBD 9's modules in GEOBOOTH_DRBD9_MODULES, see test/README.md"
+      : null,
   crmsh: () => needPrograms(['crm'], 'install crmsh'),
   'ocf-agents': checkAgents,
   'geobooth-build': checkBuild,
@@ -261,6 +268,7 @@ export const notInstallable: ReadonlySet<Requirement> = new Set([
   'idle-systemctl',
   'pacemaker-cases',
   'pacemaker-plans',
+  'drbd-9',
 ]);
 
 /** Reasons why the given needs are not met; empty when all are. */
