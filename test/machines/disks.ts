@@ -13,7 +13,9 @@ const valuesIn = (state: string, key: string): string[] =>
 
 /** `role`: its own. The other fields have a value for each volume. */
 export async function drbdAt(site: Host) {
-  const state = await site.say(STATE);
+  const lines = (await site.say(STATE)).split('\n');
+  // The resource comes first, and DRBD 9 lists its volumes in any order.
+  const state = [lines[0], ...lines.slice(1).toSorted()].join('\n');
   const [disks, peerDisks] = [valuesIn(state, 'disk'), valuesIn(state, 'peer-disk')];
   const isMirrored = (disk: string, volume: number): boolean =>
     disk === 'UpToDate' &&

@@ -5,7 +5,7 @@ import type { Host } from '../lab/host.ts';
 import { expectNoHarm } from '../lab/ordeal.ts';
 import { deviceOf } from './machine.ts';
 import { LOG_FOLDER, restoreMember, type SavedRings } from './rings.ts';
-import { until, type Scene } from './scene.ts';
+import { drbdMajor, until, type Scene } from './scene.ts';
 
 export const put = (site: Host, path: string, text: string) =>
   site.say(`cat >${path}`, `${text}\n`);
@@ -48,7 +48,8 @@ async function addLogVolume({ paris, lyon }: Scene): Promise<void> {
     );
     await site.say('drbdadm create-md r0/1 && drbdadm adjust r0');
   }
-  await paris.say(`set -e; drbdadm primary --force r0/1; mkfs.ext4 -q /dev/drbd1
+  const force = drbdMajor === 9 ? 'new-current-uuid --force-resync' : 'primary --force';
+  await paris.say(`set -e; drbdadm ${force} r0/1; mkfs.ext4 -q /dev/drbd1
     mount /dev/drbd0 /mnt; mkdir /mnt/log; mount /dev/drbd1 /mnt/log
     mv /mnt/ib_logfile0 /mnt/log; chown mysql: /mnt/log; umount /mnt/log /mnt`);
 }

@@ -295,7 +295,7 @@ function readMetadata({ isNine }: Pair, node: Node): void {
   if (isNine) platter.wasPrimary = node.isCrashed;
 }
 
-/** False: the command fails. It does not if the peer then refuses the disk. */
+/** False: the command fails. In DRBD 8.4, it does not if the peer then refuses the disk. */
 function attach(pair: Pair, node: Node): boolean {
   const [{ platter }, peer] = [node, pair.peerOf(node)];
   if (!node.isUp || hasDisk(node) || platter.isBroken) return hasDisk(node);
@@ -310,7 +310,7 @@ function attach(pair: Pair, node: Node): boolean {
   if (target === undefined || isForeign(pair, peer) || (target === peer && peer.isPrimary))
     node.disk = 'Diskless';
   else compare(pair, target);
-  return true;
+  return hasDisk(node) || !pair.isNine;
 }
 
 function loseDisk(pair: Pair, node: Node): void {

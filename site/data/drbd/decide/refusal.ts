@@ -2,7 +2,7 @@
 import type { Obstacle } from '../../../../core/ring/report/member-report.ts';
 import type { DiskHistory, KeeperFacts } from './facts.ts';
 import { floorWithout, type RingRecord } from './ring-record.ts';
-import { isInSync, type Disk, type DrbdState } from './state.ts';
+import { isInSync, isVersionNine, type Disk, type DrbdState } from './state.ts';
 
 export function progressText({ sizeBytes, outOfSyncBytes }: DrbdState): string {
   const share = sizeBytes === 0 ? 0 : 1 - outOfSyncBytes / sizeBytes;
@@ -54,7 +54,7 @@ function lackOfData(drbd: DrbdState, facts: KeeperFacts): Obstacle | null {
     };
   if (drbd.disk === 'Diskless')
     return failedDisk(facts, drbd.isPrimary ? ', and cannot use that of the other site' : '');
-  if (drbd.disk === 'Inconsistent') return incomplete(drbd, resource);
+  if (drbd.disk === 'Inconsistent') return incomplete(drbd, facts);
   const doubt = isInSync(drbd) || ring?.isForced === true ? null : doubtAbout(drbd, facts);
   return doubt === null ? null : unconfirmed(doubt, facts);
 }
@@ -68,7 +68,7 @@ function unconfirmed(doubt: string, { ring, resource, ticket }: KeeperFacts): Ob
       };
 }
 
-function incomplete(drbd: DrbdState, resource: string): Obstacle {
+function incomplete(drbd: DrbdState, { resource, version }: KeeperFacts): Obstacle {
   if (drbd.hasData)
     return {
       code: 'copy-not-ready',
@@ -77,9 +77,12 @@ function incomplete(drbd: DrbdState, resource: string): Obstacle {
         : `${resource} is being resynchronised, and is ${progressText(drbd)}`,
     };
   const name = nameOf(resource, drbd, 'Inconsistent');
+  // DRBD 9 promotes only whole resources.
+  const isVolume = name !== resource && isVersionNine(version);
+  const command = isVolume ? 'new-current-uuid --force-resync' : 'primary --force';
   return {
     code: 'data-missing',
-    message: `the disk of ${name} is inconsistent, and is not connected to one that is up to date; bring back the other site, or if both disks are new, run "drbdadm primary --force ${name}" at the site that is to hold the ticket`,
+    message: `the disk of ${name} is inconsistent, and is not connected to one that is up to date; bring back the other site, or if both disks are new, run "drbdadm ${command} ${name}" at the site that is to hold the ticket`,
   };
 }
 

@@ -375,6 +375,21 @@ describe('a standby', () => {
     },
   );
 
+  test.each([
+    ['8.4.11', '"drbdadm primary --force r0/1"'],
+    ['9.2.18', '"drbdadm new-current-uuid --force-resync r0/1"'],
+  ])('of DRBD %s with a new volume advises %s', (version, command) => {
+    const volumes = (['UpToDate', 'Inconsistent'] as const).map((disk, n) => ({
+      number: String(n),
+      minor: String(n),
+      disk,
+    }));
+    const { report } = play(
+      standby({ disk: 'Inconsistent', hasData: false, volumes }, {}, { version }),
+    );
+    expect(report.obstacles[0]?.message).toContain(command);
+  });
+
   const refused = { link: 'alone', peerDisk: null } as const;
   test.each<[string, Situation, string]>([
     ['is behind', standby(refused), 'connect-and-discard'],
@@ -397,13 +412,18 @@ describe('a standby', () => {
   });
 
   test.each([
-    [null, 'disconnect-and-attach'],
-    ['an I/O error', 'attach'],
-  ])('that has no disk after an attach with the failure %s tries %s', (attachFailure, repair) => {
-    const at = (nowMs: number) => standby({ disk: 'Diskless' }, {}, { nowMs, attachFailure });
-    expect(play(at(0), at(5000)).repair).toBe('attach');
-    expect(play(at(0), at(5000), at(6000), at(15_000)).repair).toBe(repair);
-  });
+    [null, 'disconnect-and-attach', '8.4.11'],
+    ['an I/O error', 'attach', '8.4.11'],
+    ['of a split brain', 'disconnect-and-attach', '9.2.18'],
+  ])(
+    'that has no disk after an attach with the failure %s tries %s',
+    (attachFailure, repair, version) => {
+      const at = (nowMs: number) =>
+        standby({ disk: 'Diskless' }, {}, { nowMs, attachFailure, version });
+      expect(play(at(0), at(5000)).repair).toBe('attach');
+      expect(play(at(0), at(5000), at(6000), at(15_000)).repair).toBe(repair);
+    },
+  );
 
   test.each([
     ['attach', { disk: 'Diskless' }],
