@@ -162,6 +162,9 @@ export function withLine(text: string, resource: string, line: Line): string | n
   const inside = block.sections.get(line.section);
   const added = inside === undefined ? lineText(line) : `  ${line.option} ${line.value};`;
   const [before, after] = [text.slice(0, inside ?? block.begin), text.slice(inside ?? block.begin)];
+  // A section that geobooth has added stays on one line, because a release removes whole lines.
+  if (inside !== undefined && /^.*/.exec(after)?.[0].endsWith(MARK) === true)
+    return `${before} ${line.option} ${line.value};${after}`;
   const end = text.includes('\r\n') ? '\r\n' : '\n';
   return `${before}${end}  ${added}${MARK}${after.startsWith(end) ? '' : end}${after}`;
 }

@@ -113,6 +113,18 @@ test.each([
   expect(withoutOwnLines(edited ?? '', 'r00')).toBe(edited);
 });
 
+test.each(['resource r0 {\n}\n', 'resource r0 {\r\n  disk {\r\n  }\r\n}\r\n'])(
+  'adds two lines to one section of %j, and removes them again',
+  (text) => {
+    const other = { ...fencing, option: 'on-io-error', value: 'detach' };
+    const edited = withLine(withLine(text, 'r0', fencing) ?? '', 'r0', other) ?? '';
+    expect(squeezed(edited)).toBe(
+      'resource r0 { disk { on-io-error detach; fencing resource-and-stonith; } } ',
+    );
+    expect(withoutOwnLines(edited, 'r0')).toBe(text);
+  },
+);
+
 test("leaves a line of the user's, and a file without the resource", () => {
   expect(withLine('resource r0 { disk { fencing resource-only; } }', 'r0', fencing)).toBeNull();
   expect(withLine('resource r1 { }', 'r0', fencing)).toBeNull();
