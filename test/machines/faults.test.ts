@@ -103,6 +103,16 @@ const lossOfAllNetworks = (...more: readonly Step[]): Step[] => [
   equalDisks,
 ];
 
+/** That host has seen the same block being written while it was the standby. */
+const crashOfNewHolder: Step<DrbdStage> = (stage) => {
+  const hangs: Step = (now) =>
+    until('a write to wait', () =>
+      hostOf(holder, now).say('a=$(tail -n 1 noted); sleep 1; [ "$a" = "$(tail -n 1 noted)" ]'),
+    );
+  const steps = [directWriter, cutOff(holder), hangs, powerCut(holder), servesAt(standby)];
+  return repaired(...steps)({ ...stage, holder: standby(stage)[0] });
+};
+
 // The keeper waits longer each time before it attaches a disk that has failed recently, so those faults are far apart.
 const trials: Trials<DrbdStage> = {
   'a failed disk at the holder': { steps: [worksWithoutDisk] },
@@ -119,6 +129,9 @@ const trials: Trials<DrbdStage> = {
       move(standby, arbitrators),
     ],
     endsAt: standby,
+  },
+  'a power cut with a write that only the disk of a new holder has': {
+    steps: [directWriter, move(standby, arbitrators), crashOfNewHolder],
   },
   'a power cut at the standby': { steps: [powerCut(standby), worksAlone] },
   'a failed disk at the holder, and then a broken link': {
