@@ -110,9 +110,9 @@ const withEightFour: readonly Scenario[] = [
     story:
       "The holder's disk fails with a write that its dead link has not carried. It must not be acknowledged, and the disks must become equal.",
     plan: withLongLease(
-      trouble('broken link', 'A', 15_000, 60_000),
-      trouble('failed disk', 'A', 15_300, 20_000),
-      ...withoutRing(15_000, 90_000),
+      trouble('broken link', 'A', 15_000, 20_000),
+      trouble('failed disk', 'A', 15_300, 40_000),
+      ...withoutRing(15_000, 120_000),
     ),
   },
   {
