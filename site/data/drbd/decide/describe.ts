@@ -119,10 +119,11 @@ function copyCommand({ isPeerPrimary }: DrbdState, version: string): string {
 function difference(facts: KeeperFacts): Obstacle | null {
   const { drbd, resource, version } = facts;
   if (drbd === null || drbd.isPrimary || !differs(drbd, facts)) return null;
+  const site = facts.ring?.self.address ?? 'this site';
   const amount = drbd.outOfSyncBytes > 0 ? sizeText(drbd.outOfSyncBytes) : 'some blocks';
   return {
     code: 'disks-differ',
-    message: `${amount} of ${resource} differ between the two disks; if that of the other site is right, run "${copyCommand(drbd, version)} ${resource}" here, and DRBD copies them`,
+    message: `${amount} of ${resource} differ between the two disks; if the disk at ${site} is the bad one, run "${copyCommand(drbd, version)} ${resource}" there, and DRBD overwrites them`,
   };
 }
 

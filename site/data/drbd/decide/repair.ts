@@ -65,7 +65,7 @@ function stepAttach(memory: RepairMemory, drbd: DrbdState, facts: KeeperFacts): 
   // While it is connected, DRBD drops a disk that is in a split brain. Only a new connection can settle that.
   const mayBeDropped = attaches > 0 && drbd.link === 'connected' && !drbd.isPrimary;
   // A disconnect pauses the writes of another holder, so in that case it waits until the disk works again.
-  // DRBD 8.4 drops it without an error. With DRBD 9, the repair reads the disk first, and ends if that fails.
+  // DRBD 8.4 drops it without an error. With DRBD 9, the repair disconnects only if the disk can be read, and yet does not attach.
   const isChecked = attachFailure === null || needsFreshStart(facts.version, drbd);
   const disconnects = mayBeDropped && (isChecked || ring?.otherHolder === null);
   return nowMs < attachAtMs

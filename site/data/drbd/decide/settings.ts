@@ -45,6 +45,12 @@ export function unsupported(version: string, commands: string): string | null {
   return /^\S+ attach /m.test(commands) ? null : 'it has no disk at this host';
 }
 
+/** DRBD 9 before 9.2.21 and 9.3.5 can forget blocks that differ (docs/known-faults.md). */
+export function skipsResyncs(version: string): boolean {
+  const [major = 0, minor = 0, patch = 0] = version.split(/\D/).map(Number);
+  return major === 9 && (minor < 2 || (minor === 2 && patch < 21) || (minor === 3 && patch < 5));
+}
+
 export interface Line {
   readonly section: string;
   readonly option: string;

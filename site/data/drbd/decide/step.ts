@@ -154,7 +154,7 @@ function nextChange({ marked }: KeeperMemory, facts: Held): WantedCopy | null {
   const floor = floorChange(facts);
   // With both a mark and such a floor, no site could be promoted.
   if (floor !== null && ring.floor === floorWithout(ring.self.address)) return floor;
-  if (isPeerCurrent(drbd) && facts.misconfiguration === null) {
+  if (isPeerCurrent(drbd) && isGuarded(facts)) {
     const isCaughtUp = ({ isBehind, note }: Site): boolean => isBehind && note?.isCurrent === true;
     const site = isFenceAsked ? undefined : ring.others.find(isCaughtUp);
     return site === undefined ? floor : { kind: 'current', site: site.address };
@@ -165,6 +165,10 @@ function nextChange({ marked }: KeeperMemory, facts: Held): WantedCopy | null {
   const site = ring.others.find(({ address, isBehind }) => !isBehind || !marked.includes(address));
   return site === undefined || !hasOwnCopy(drbd) ? floor : { kind: 'behind', site: site.address };
 }
+
+/** A site without a keeper would write without marking this one, and DRBD 9 promotes it as soon as its device is mounted. */
+const isGuarded = ({ misconfiguration, ring }: Held): boolean =>
+  misconfiguration === null && !ring.others.some(({ hasNoKeeper }) => hasNoKeeper);
 
 const hasOwnCopy = ({ isPrimary, disk }: DrbdState): boolean => !isPrimary || disk === 'UpToDate';
 

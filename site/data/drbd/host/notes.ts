@@ -23,6 +23,7 @@ type Note =
   | 'stops'
   | 'intact'
   | 'confirmed'
+  | 'deleted'
   | 'adjusted'
   | 'replace'
   | 'released'

@@ -26,7 +26,7 @@ import {
 } from '../host/tools.ts';
 import { failWrites, resumeWrites } from './fail-writes.ts';
 import { hereOf, linkToRing, type RingLink } from './ring-link.ts';
-import { runRepair, type Damaged } from './run-repair.ts';
+import { restoreDeletedVolume, runRepair, type Damaged } from './run-repair.ts';
 
 const CHECK_SETTINGS_MS = 60_000;
 
@@ -129,6 +129,7 @@ async function round(keeper: Keeper): Promise<number> {
   );
   const [nowMs, handlers] = [notes.sinceBootMs(), notes.waitingHandlers(resource)];
   const phase = notes.readNote(resource, 'phase') || 'standby';
+  restoreDeletedVolume(resource);
   keeper.observation = pollState(resource);
   const drbd = await keeper.observation;
   checkNewSettings(keeper, drbd, nowMs);

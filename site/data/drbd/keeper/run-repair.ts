@@ -1,7 +1,8 @@
 /** Connects DRBD, or attaches its disks. */
 import { needsFreshStart } from '../decide/failed-writes.ts';
 import type { Repair } from '../decide/repair.ts';
-import { hasCrashedIn, type DrbdState, type Volume } from '../decide/state.ts';
+import { hasCrashedIn, isVersionNine, type DrbdState, type Volume } from '../decide/state.ts';
+import { readNote, writeNote } from '../host/notes.ts';
 import { ask, run } from '../host/tools.ts';
 
 export interface Damaged {
@@ -12,19 +13,39 @@ export interface Damaged {
   readonly untilUnobserved: () => Promise<unknown>;
 }
 
-export async function runRepair(repair: Repair, damaged: Damaged): Promise<void> {
+export const runRepair = (repair: Repair, damaged: Damaged): Promise<void> =>
+  repair.endsWith('attach')
+    ? attach(damaged, repair === 'disconnect-and-attach')
+    : connect(damaged, repair === 'connect-and-discard');
+
+/** A primary of DRBD 9 refuses to let a peer leave that has no disk, and so cannot mark itself as outdated. */
+async function disconnect({ resource, version, drbd }: Damaged): Promise<void> {
+  const options = isVersionNine(version) && drbd.disk === 'Diskless' ? ['--force'] : [];
+  if (drbd.link !== 'alone') await run('drbdadm', '--', ...options, 'disconnect', resource);
+}
+
+async function connect(damaged: Damaged, discards: boolean): Promise<void> {
   const { resource, version, drbd } = damaged;
-  const isAttach = repair.endsWith('attach');
+  // DRBD 9 connects only to a peer that has been set up, and an interrupted command can leave none.
+  if (isVersionNine(version) && drbd.peerId === null)
+    return void (await run('drbdadm', 'adjust', '--skip-disk', resource));
+  await disconnect(damaged);
+  await run('drbdadm', '--', ...(discards ? ['--discard-my-data'] : []), 'connect', resource);
+}
+
+async function attach(damaged: Damaged, disconnects: boolean): Promise<void> {
+  const { resource, version, drbd } = damaged;
   const lost = drbd.volumes.filter(({ disk }) => disk === 'Diskless');
-  const isFresh = isAttach && needsFreshStart(version, drbd) && (await hasCrashed(resource, lost));
-  if ((isFresh || repair !== 'attach') && drbd.link !== 'alone')
-    await run('drbdadm', 'disconnect', resource);
-  if (isFresh) await startAfresh(damaged, lost);
-  else if (isAttach)
-    for (const { number } of lost) await run('drbdadm', 'attach', `${resource}/${number}`);
-  else {
-    const options = repair === 'connect' ? [] : ['--discard-my-data'];
-    await run('drbdadm', '--', ...options, 'connect', resource);
+  const isProbed = needsFreshStart(version, drbd);
+  if (isProbed && (await hasCrashed(resource, lost))) return startAfresh(damaged, lost);
+  if (disconnects && !isProbed) await disconnect(damaged);
+  for (const { number } of lost) {
+    const attempt = (): Promise<string> => run('drbdadm', 'attach', `${resource}/${number}`);
+    // After a new connection, DRBD 9 would skip the resync of a peer that has crashed. So that is the second choice.
+    await attempt().catch((thrown: unknown) => {
+      if (!disconnects || !isProbed) throw thrown;
+      return disconnect(damaged).then(attempt);
+    });
   }
 }
 
@@ -38,12 +59,21 @@ async function hasCrashed(resource: string, lost: readonly Volume[]): Promise<bo
 /** The resource stays up, because an agent would count that as a failure, and the other volumes would lose their state. */
 async function startAfresh(damaged: Damaged, lost: readonly Volume[]): Promise<void> {
   const { resource, drbd } = damaged;
-  // A round that missed a volume would take the resource for complete.
+  await disconnect(damaged);
   await damaged.untilUnobserved();
   for (const { number, minor } of lost) {
+    writeNote(resource, 'deleted', `${minor} ${number}`);
     ask('drbdsetup', 'del-minor', minor);
-    ask('drbdsetup', 'new-minor', resource, minor, number);
+    restoreDeletedVolume(resource);
   }
   if (drbd.peerId !== null) await run('drbdsetup', 'del-peer', resource, drbd.peerId);
   await run('drbdadm', 'adjust', resource);
+}
+
+/** Each round begins with this, because it would take a resource that lacks a volume for complete. */
+export function restoreDeletedVolume(resource: string): void {
+  const deleted = readNote(resource, 'deleted');
+  if (deleted === null) return;
+  ask('drbdsetup', 'new-minor', resource, ...deleted.split(' '));
+  writeNote(resource, 'deleted', null);
 }

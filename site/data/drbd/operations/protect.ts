@@ -3,9 +3,9 @@ import { warning, type Problem } from '../../../../core/base/problem.ts';
 import { requestOwnTicket } from '../../any-kind/own-site.ts';
 import { reasonOf } from '../../any-kind/reason.ts';
 import { drbdId } from '../apply/ring-file.ts';
-import { faultText, TWO_SITES } from '../decide/settings.ts';
+import { faultText, skipsResyncs, TWO_SITES } from '../decide/settings.ts';
 import { readNote, writeNote } from '../host/notes.ts';
-import { configurationOf, run, runningFaults } from '../host/tools.ts';
+import { configurationOf, run, runningFaults, versionOfDrbd } from '../host/tools.ts';
 import {
   changeCluster,
   createResource,
@@ -59,7 +59,10 @@ export const protect =
     return {
       steps,
       results,
-      warnings: users.filter((one) => !tied.includes(one)).map((one) => untied(one, ticket)),
+      warnings: [
+        ...users.filter((one) => !tied.includes(one)).map((one) => untied(one, ticket)),
+        ...oldVersion(versionOfDrbd(), resource),
+      ],
     };
   };
 
@@ -83,6 +86,16 @@ const untied = ({ id }: Primitive, ticket: string): Problem =>
     'drbd-caution',
     `${id} uses the DRBD device without the ticket, so it could prevent a move; tie it: geo constraint ticket add ${ticket} ${id}`,
   );
+
+const oldVersion = (version: string, resource: string): readonly Problem[] =>
+  skipsResyncs(version)
+    ? [
+        warning(
+          'drbd-caution',
+          `DRBD ${version} can skip a resync if its link fails repeatedly, and the disks then differ unnoticed; upgrade to 9.2.21, 9.3.5 or later, or run "drbdadm verify ${resource}" after such a failure`,
+        ),
+      ]
+    : [];
 
 function checkRing({ view, self, ticket }: OwnSite, resource: string, isPrimary: boolean): void {
   const { holder, sites } = view.copies;

@@ -8,6 +8,7 @@ import {
   isNine,
   namesHandler,
   runningSettings,
+  skipsResyncs,
   unsupported,
   withLine,
   withoutOwnLines,
@@ -74,6 +75,11 @@ test.each([
   ['9.2.5', nine('').replace(/.* attach .*/, ''), false],
 ])('supports DRBD %s with %j: %s', (version, commands, isSupported) => {
   expect(unsupported(version, commands) === null).toBe(isSupported);
+});
+
+test('knows which versions can skip a resync', () => {
+  const old = ['9.1.23', '9.2.18', '9.2.20', '9.3.4'];
+  expect(['8.4.11', ...old, '9.2.21', '9.3.5', '9.4.0'].filter(skipsResyncs)).toEqual(old);
 });
 
 test('refuses the handlers that the manual of 0.10.0 suggests', () => {

@@ -159,6 +159,7 @@ test.each<[string, Situation, string | undefined]>([
   ['the other keeper does not confirm it', { other: { isBehind: true, note: null } }, undefined],
   ['the disk of the peer has failed', { drbd: { peerDisk: 'Diskless' } }, 'behind'],
   ['the settings are unsafe', { misconfiguration: 'protocol is A' }, 'behind'],
+  ['the other site has no keeper', { other: { hasNoKeeper: true } }, 'behind'],
   ['its own disk has failed', { drbd: { disk: 'Diskless' } }, 'floor'],
   [
     'it has neither a disk nor a peer',
