@@ -46,6 +46,7 @@ const worksWithoutDisk = inTurn(
   commitAt(holder),
 );
 
+const attachFails = statusSays(/has lost the disk of \S+ at this site \(drbdadm/);
 const READ_STATE = 'read pid _ verdict _ </run/geobooth-drbd/r0@state';
 const hangingKeeper = byCommand(holder, `${READ_STATE}; kill -STOP $pid`);
 const hangingReplacement = byCommand(
@@ -53,13 +54,17 @@ const hangingReplacement = byCommand(
   `for _ in {1..500}; do ${READ_STATE}; [ $verdict = starting ] && break; sleep 0.2; done; [ $verdict = starting ] && kill -STOP $pid`,
 );
 
+const linkIsLost: Step = async ({ lab }) => {
+  for (const site of sitesOf(lab))
+    await until(
+      `${site.name} to lose the connection`,
+      async () => !(await drbdAt(site)).isConnected,
+    );
+};
+
 const splitBrain = inTurn(
   // DRBD refuses the promotion until this site, too, has noticed the broken link.
-  (stage) =>
-    until(
-      'the standby to lose the connection',
-      async () => !(await drbdAt(hostOf(standby, stage))).isConnected,
-    ),
+  linkIsLost,
   byCommand(
     standby,
     'dmesg --clear && drbdadm primary --force r0 && dd if=/dev/drbd0 of=/dev/drbd0 bs=4k count=1 oflag=direct && drbdadm secondary r0',
@@ -116,8 +121,24 @@ const crashOfNewHolder: Step<DrbdStage> = (stage) => {
 // The keeper waits longer each time before it attaches a disk that has failed recently, so those faults are far apart.
 const trials: Trials<DrbdStage> = {
   'a failed disk at the holder': { steps: [worksWithoutDisk] },
-  'a failed disk at the standby': { steps: [failedDisk(standby), worksAlone] },
+  'a failed disk at the standby, and then a broken link': {
+    steps: [
+      failedDisk(standby),
+      worksAlone,
+      attachFails,
+      repaired(brokenLink, linkIsLost, commitAt(holder)),
+    ],
+  },
   'the loss of all networks': { steps: lossOfAllNetworks() },
+  'a restart at a standby without a disk, and then the removal of its connection': {
+    steps: [
+      byCommand(standby, 'drbdadm detach r0/1 && geo resource disable drbd-shop-clone --wait'),
+      byCommand(standby, 'geo resource enable drbd-shop-clone --wait'),
+      ({ lab }) => untilInSync(lab),
+      byCommand(standby, drbdMajor === 9 ? 'drbdadm del-peer r0' : 'drbdadm disconnect r0'),
+      worksAlone,
+    ],
+  },
   'a move': { steps: [move(standby, arbitrators)], endsAt: standby },
   'a broken link': { steps: [brokenLink, worksAlone] },
   'a cut-off standby': { steps: [cutOff(standby), worksAlone] },

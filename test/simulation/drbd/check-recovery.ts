@@ -32,11 +32,11 @@ export function checkRecovery({ ring, ticket, sites, reach, ledger }: DrbdRun, s
   const hasMajority = ({ name }: Site): boolean =>
     !reach.isAiling(name) &&
     reach.membersAt(name).filter((other) => !reach.wasSilent(other, name, 0)).length >= 2;
-  /** drbd.md: a site that is behind does not take over, and neither does a disk that has not met the other one since it was attached. */
+  /** drbd.md: a site that is behind does not take over, and neither does a disk that has not met the other one since it was attached, unless it and the ring have recorded that it worked alone. */
   const mayServe = (site: Site): boolean => {
     const { disk, platter, isUncompared } = site.node;
     const hasMet = !isUncompared || site.notes.isConfirmed;
-    const isCurrent = disk === 'UpToDate' && (hasMet || sites.some(isBehind));
+    const isCurrent = disk === 'UpToDate' && (hasMet || (platter.isAhead && sites.some(isBehind)));
     const isKnown = isCurrent || (disk === 'Consistent' && site.notes.isIntact);
     return (
       isKnown &&

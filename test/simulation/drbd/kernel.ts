@@ -339,9 +339,9 @@ function store({ platter }: Node, write: Chain): void {
 function write(pair: Pair, node: Node): boolean {
   if (node.isSuspended || node.isStarved || node.pending !== null) return true;
   const peer = pair.peerOf(node);
-  for (const one of isLinked(pair) ? pair.nodes : [node])
-    if (one.platter.isBroken) loseDisk(pair, one);
-  const copies = (isLinked(pair) ? pair.nodes : [node]).filter(({ disk }) => disk === 'UpToDate');
+  const reached = isLinked(pair) ? pair.nodes : [node];
+  for (const one of reached) if (one.platter.isBroken) loseDisk(pair, one);
+  const copies = reached.filter(({ disk }) => disk === 'UpToDate');
   if (node.owesGeneration && copies.length < 2) beginGeneration(node);
   const isBlocked = node.link === 'Connected' && !isLinked(pair) && node.peerDisk !== 'Diskless';
   if (copies.length === 0) return isBlocked || node.isStarved;

@@ -336,7 +336,8 @@ function runRepair(kernels: Kernels, site: Site, repair: Repair, facts: KeeperFa
   keeper.attachFailure = 'the attach has failed';
   if (isProbed && node.platter.isBroken) return;
   const isFresh = isProbed && node.platter.wasPrimary;
-  if (isFresh || repair !== 'attach') kernels.disconnect(node);
+  const isInVain = (): boolean => !isProbed || !kernels.attach(node);
+  if (isFresh || (repair !== 'attach' && isInVain())) kernels.disconnect(node);
   if (isFresh) kernels.renew(node);
   if (kernels.attach(node)) keeper.attachFailure = null;
   if (isFresh) node.link = 'Connecting';
