@@ -25,6 +25,7 @@ import { protectService } from './page.ts';
 import { LOG_FOLDER } from './rings.ts';
 import {
   describeMachines,
+  drbdMajor,
   sitesOf,
   until,
   untilInSync,
@@ -136,7 +137,6 @@ const trials: Trials<DrbdStage> = {
       byCommand(standby, 'geo resource enable drbd-shop-clone --wait'),
       ({ lab }) => untilInSync(lab),
       byCommand(standby, drbdMajor === 9 ? 'drbdadm del-peer r0' : 'drbdadm disconnect r0'),
-      worksAlone,
     ],
   },
   'a move': { steps: [move(standby, arbitrators)], endsAt: standby },

@@ -3,7 +3,7 @@ import { needsFreshStart } from '../decide/failed-writes.ts';
 import type { Repair } from '../decide/repair.ts';
 import { hasCrashedIn, isVersionNine, type DrbdState, type Volume } from '../decide/state.ts';
 import { readNote, writeNote } from '../host/notes.ts';
-import { ask, run } from '../host/tools.ts';
+import { ask, eventsOf, run } from '../host/tools.ts';
 
 export interface Damaged {
   readonly resource: string;
@@ -72,8 +72,10 @@ async function startAfresh(damaged: Damaged, lost: readonly Volume[]): Promise<v
 
 /** Each round begins with this, because it would take a resource that lacks a volume for complete. */
 export function restoreDeletedVolume(resource: string): void {
-  const deleted = readNote(resource, 'deleted');
-  if (deleted === null) return;
-  ask('drbdsetup', 'new-minor', resource, ...deleted.split(' '));
+  const [minor, number] = readNote(resource, 'deleted')?.split(' ') ?? [];
+  if (minor === undefined || number === undefined) return;
+  const events = eventsOf(resource);
+  if (events.includes('exists resource ') && !events.includes(` minor:${minor} `))
+    ask('drbdsetup', 'new-minor', resource, minor, number);
   writeNote(resource, 'deleted', null);
 }
