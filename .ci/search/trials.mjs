@@ -55,7 +55,7 @@ const tests = (name, files, ...options) => ({
 export const computed = () => [
   simulation('postgres-recovery', 60),
   simulation('drbd', 30),
-  simulation('drbd-9', 30),
+  simulation('drbd-nine', 30),
   simulation('short-leases', 30),
   simulation('witness', 20),
   simulation('locations', 20),

@@ -17,7 +17,7 @@ import { drbdHosts, drbdPlan } from '../scenarios/drbd.ts';
 import { drbdFaults } from './faults.ts';
 
 export const DRBD_THEME = 'drbd';
-export const DRBD_9_THEME = 'drbd-9';
+export const DRBD_9_THEME = 'drbd-nine';
 
 /** By then the disks are in sync, and the service runs. */
 const FIRST_FAULT_MS = 15_000;

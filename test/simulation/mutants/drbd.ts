@@ -48,7 +48,7 @@ const rows = [
     'failed-writes.ts',
     "['begin-generation', 'demote']",
     "['demote']",
-    'drbd-9-all-networks-fail',
+    'drbd-nine-all-networks-fail',
   ],
   [
     'drbd-forgets-crash',
@@ -56,7 +56,7 @@ const rows = [
     'failed-writes.ts',
     '!drbd.isPrimary &&',
     'false &&',
-    'drbd-9-disk-fails-with-its-link',
+    'drbd-nine-disk-fails-with-its-link',
   ],
   [
     'drbd-doubts-for-ever',
@@ -64,7 +64,7 @@ const rows = [
     'step.ts',
     "passage === 'consistent' &&",
     'false &&',
-    'drbd-9-holder-loses-its-power',
+    'drbd-nine-holder-loses-its-power',
   ],
   [
     'drbd-yields-to-stale-disk',
@@ -72,7 +72,7 @@ const rows = [
     'describe.ts',
     'refusal === null &&',
     '',
-    'drbd-9-holder-returns-with-a-stale-disk',
+    'drbd-nine-holder-returns-with-a-stale-disk',
   ],
 ] as const;
 

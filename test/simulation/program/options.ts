@@ -74,7 +74,7 @@ Options:
                    have the same names.
                    The theme "witness" has freely drawn rings with a witness;
                    "postgres" and "postgres-recovery" run a database, and "drbd" and
-                   "drbd-9" a service on DRBD; "locations" has faults of whole
+                   "drbd-nine" a service on DRBD; "locations" has faults of whole
                    locations, and "slow-links" a database under bulk loads
   --plan NAME      one directed plan; with FILE.json, one that was kept
   --trace          with every event: true time, member, ticket, state and term,

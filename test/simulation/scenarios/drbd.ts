@@ -142,7 +142,7 @@ export const drbdScenarios: readonly Scenario[] = [
   ...withEightFour,
   ...withEightFour.map((one) => ({
     ...one,
-    name: one.name.replace('drbd-', 'drbd-9-'),
+    name: one.name.replace('drbd-', 'drbd-nine-'),
     plan: { ...one.plan, isDrbd9: true },
   })),
 ];
