@@ -57,10 +57,13 @@ export function awaitStart(before: MoveState, facts: MoveFacts): Decision {
   return trouble(updated, facts, reason, starting.sinceMs);
 }
 
-/** A holder passes on a database that cannot commit, but not during a move. The move therefore turns back after the same time. */
+/** A holder passes on a database that cannot commit or must not run, but not during a move. The move therefore turns back after the same time. */
 function watchCommits(state: MoveState, target: SiteTicketReport, facts: MoveFacts): Decision {
   const { obstacles, keeper, resources } = target;
-  const stall = obstacles.find(({ code }) => code === 'database-stalled');
+  // The reason of a refusal is the first obstacle.
+  const stall = obstacles.find(
+    ({ code }) => code === 'database-stalled' || keeper?.declines === true,
+  );
   const isAdvancing =
     keeper?.awaitsCatchUp === true || resources.some((one) => one.state === 'starting');
   if (stall === undefined || isAdvancing) return stay({ ...state, troubleSinceMs: null });

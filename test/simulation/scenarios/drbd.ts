@@ -45,6 +45,13 @@ const withoutRing = (atMs: number, forMs: number): PlanItem[] => [
   cut('B', 'C', atMs, forMs),
 ];
 
+/** The holder's disk fails after a resync, before its keeper has cleared the mark of the standby. */
+const failsWithOldMark = [
+  trouble('broken link', 'A', 15_000, 15_000),
+  trouble('hung keeper', 'A', 29_900, 1000),
+  trouble('failed disk', 'A', 49_000, 10_000),
+];
+
 const withEightFour: readonly Scenario[] = [
   {
     name: 'drbd-holder-is-cut-off',
@@ -80,9 +87,7 @@ const withEightFour: readonly Scenario[] = [
     story:
       "The ring still has the standby as behind when the holder's disk fails, and then the other one. The first disk recovers, and must not be promoted.",
     plan: withLongLease(
-      trouble('broken link', 'A', 15_000, 15_000),
-      trouble('hung keeper', 'A', 29_900, 1000),
-      trouble('failed disk', 'A', 49_000, 10_000),
+      ...failsWithOldMark,
       trouble('failed disk', 'B', 52_000, LASTING_MS),
       powerCut('A', 54_000, 10_000),
     ),
@@ -128,9 +133,7 @@ const withEightFour: readonly Scenario[] = [
     story:
       "The ring still has the standby as behind when the holder's disk fails. The standby then has the only current disk, and must not offer to discard it.",
     plan: withLongLease(
-      trouble('broken link', 'A', 15_000, 15_000),
-      trouble('hung keeper', 'A', 29_900, 1000),
-      trouble('failed disk', 'A', 49_000, 10_000),
+      ...failsWithOldMark,
       powerCut('A', 54_000, 10_000),
       trouble('broken link', 'A', 54_000, 80_000),
       ...[70, 85, 100, 115].map((atS) => trouble('disconnect by hand', 'B', 1000 * atS, 1000)),

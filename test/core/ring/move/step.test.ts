@@ -325,6 +325,19 @@ describe('a move', () => {
   });
 
   test.each([
+    [true, true],
+    [false, false],
+  ])('with a keeper at the target that declines (%s), it turns back: %s', (declines, isBack) => {
+    const ring = new PlayedRing();
+    ring.sites.to.unpromotedSteps = Infinity;
+    ring.run('start');
+    const obstacles = [{ code: 'disk-failed', message: 'its disk has failed' }];
+    Object.assign(ring.sites.to, { obstacles, keeper: { declines } });
+    for (const end = ring.nowMs + 32_000; ring.nowMs <= end;) ring.step();
+    expect(ring.state.returning !== null).toBe(isBack);
+  });
+
+  test.each([
     ['start', []],
     ['standby', ['standby B', 'revoke B', 'grant B']],
     ['revoke', ['standby B', 'revoke B', 'grant B']],
