@@ -62,8 +62,8 @@ const rows = [
     'drbd-doubts-for-ever',
     'a standby that was Consistent for a moment refuses the failover',
     'step.ts',
-    "passage === 'consistent' &&",
-    'false &&',
+    'nowMs + PASSING_MS',
+    'nowMs',
     'drbd-nine-holder-loses-its-power',
   ],
   [

@@ -72,12 +72,6 @@ export interface Waiting {
   readonly afterEpochMs: number;
 }
 
-/**
- * A standby of DRBD 9 that loses its primary calls its disk `Consistent` for a moment. `connected`: the last round saw a confirmed disk
- * with its link. `consistent`: every round since then has seen it in that state, without a link.
- */
-export type Passage = 'connected' | 'consistent' | null;
-
 export interface KeeperMemory {
   /** The sites whose marks a quorum has confirmed under `token`, and that the keeper has not asked to clear since. */
   readonly marked: readonly string[];
@@ -85,7 +79,8 @@ export interface KeeperMemory {
   /** When the resources begin to stop, as the daemon has last said; null: there is no such time. */
   readonly stopsAtMs: number | null;
   readonly waiting: Waiting | null;
-  readonly passage: Passage;
+  /** Until then, `Consistent` may be a passing state of a confirmed disk. Infinity: it is still connected; null: it may not. */
+  readonly passingUntilMs: number | null;
   /** The time of the last round; null: there was none. */
   readonly roundEpochMs: number | null;
   readonly repair: RepairMemory;
@@ -97,7 +92,7 @@ export const newMemory = (stopsAtMs: number | null): KeeperMemory => ({
   token: null,
   stopsAtMs,
   waiting: null,
-  passage: null,
+  passingUntilMs: null,
   roundEpochMs: null,
   repair: {
     connectAtMs: null,

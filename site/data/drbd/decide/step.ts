@@ -11,7 +11,7 @@
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 import { describe } from './describe.ts';
-import type { DiskHistory, KeeperFacts, KeeperMemory, Passage, Waiting } from './facts.ts';
+import type { DiskHistory, KeeperFacts, KeeperMemory, Waiting } from './facts.ts';
 import { isConfirmed, refusalOf } from './refusal.ts';
 import { stepRepair, type Repair } from './repair.ts';
 import { floorWithout, type RingRecord, type Site } from './ring-record.ts';
@@ -40,10 +40,13 @@ export const PAUSE_MS = { urgent: 300, degraded: 2000, calm: 5000 } as const;
 export const VALID_MS = 30_000;
 /** The handler has not started by then, or has been killed. */
 const NO_HANDLER_MS = 10_000;
+/** For `afterPassing`. DRBD usually needs some milliseconds, but writes its metadata meanwhile. */
+const PASSING_MS = 5000;
 
 export function stepKeeper(before: KeeperMemory, seen: KeeperFacts): KeeperStep {
-  const facts = hasPassed(before, seen) ? { ...seen, isConfirmed: true } : seen;
-  const observed = observe(before, facts);
+  const observed = observe(before, seen);
+  const passed = afterPassing(observed, seen);
+  const facts = passed ?? seen;
   const refusal = refusalOf(facts);
   const mustStop =
     facts.nowMs >= (observed.stopsAtMs ?? Infinity) ||
@@ -52,7 +55,7 @@ export function stepKeeper(before: KeeperMemory, seen: KeeperFacts): KeeperStep 
   const history = historyOf(observed, facts, mustStop);
   // Otherwise the other site would later discard the writes that a forced grant has left behind.
   const isRecorded = history.isProven || !facts.isProven;
-  const held = isRecorded && !isDoomed && holds(facts) ? facts : null;
+  const held = isRecorded && !isDoomed && passed === null && holds(facts) ? facts : null;
   const change = held && nextChange(observed, held);
   const mayWrite = held !== null && (change === null || isOptional(change, held));
   const { memory: repairMemory, repair } = stepRepair(observed.repair, facts, isDoomed);
@@ -99,14 +102,22 @@ function waitingOf(
   return { sinceMs: nowMs, counter, afterEpochMs: earlier ?? roundEpochMs ?? epochMs };
 }
 
-/** A disk that was attached again does not become up to date without a connection. */
-const hasPassed = ({ passage }: KeeperMemory, { drbd }: KeeperFacts): boolean =>
-  passage === 'consistent' && drbd?.disk === 'UpToDate' && drbd.link !== 'connected';
+/**
+ * A standby of DRBD 9 that loses its primary calls its disk `Consistent` for a moment. The keeper then neither refuses nor promotes that
+ * disk, because one that was attached again looks the same, but stays so. null: the disk is not in that state.
+ */
+function afterPassing({ passingUntilMs }: KeeperMemory, facts: KeeperFacts): KeeperFacts | null {
+  const { drbd, nowMs } = facts;
+  if (drbd?.disk !== 'Consistent' || nowMs >= (passingUntilMs ?? -Infinity)) return null;
+  return { ...facts, drbd: { ...drbd, disk: 'UpToDate', hasData: true } };
+}
 
-function passageOf({ passage }: KeeperMemory, facts: KeeperFacts): Passage {
-  const { drbd } = facts;
-  if (drbd?.link === 'connected') return isConfirmed(drbd, facts) ? 'connected' : null;
-  return passage !== null && drbd?.disk === 'Consistent' ? 'consistent' : null;
+function passingUntil({ passingUntilMs }: KeeperMemory, facts: KeeperFacts): number | null {
+  const { drbd, nowMs } = facts;
+  if (drbd?.link === 'connected') return isConfirmed(drbd, facts) ? Infinity : null;
+  return passingUntilMs !== null && drbd?.disk === 'Consistent'
+    ? Math.min(passingUntilMs, nowMs + PASSING_MS)
+    : null;
 }
 
 function observe(before: KeeperMemory, facts: KeeperFacts): KeeperMemory {
@@ -119,7 +130,7 @@ function observe(before: KeeperMemory, facts: KeeperFacts): KeeperMemory {
     marked: token === before.token ? before.marked : [],
     stopsAtMs: stopsInMs === null ? (token === null ? before.stopsAtMs : null) : nowMs + stopsInMs,
     waiting: waitingOf(before, facts),
-    passage: passageOf(before, facts),
+    passingUntilMs: passingUntil(before, facts),
     roundEpochMs: facts.epochMs,
   };
 }

@@ -275,31 +275,25 @@ test.each<[string, Partial<DrbdState>, string[], boolean]>([
   expect([failingSteps(version, drbd), needsFreshStart(version, drbd)]).toEqual(expected);
 });
 
-describe('a standby that was Consistent', () => {
-  const seen = (drbd: Partial<DrbdState>, isConfirmed = false): Situation => ({
-    phase: 'standby',
-    isConfirmed,
+describe('a standby whose disk is Consistent', () => {
+  const seen = (drbd: Partial<DrbdState>, nowMs = 1000): Situation => ({
+    ...marked,
+    nowMs,
+    phase: 'promote',
+    isAhead: false,
     drbd: { isPrimary: false, ...drbd },
   });
-  const [mirrored, consistent] = [seen({}, true), seen({ ...alone, disk: 'Consistent' })];
+  const consistent = (nowMs?: number) => seen({ ...alone, disk: 'Consistent' }, nowMs);
 
-  test.each<[string, Situation[], boolean]>([
-    [
-      'for a moment after it lost its primary',
-      [mirrored, consistent, consistent, seen(alone)],
-      true,
-    ],
-    ['and still is', [mirrored, consistent], false],
-    ['before this keeper started', [consistent, seen(alone)], false],
-    ['after a failure', [mirrored, seen({ disk: 'Diskless' }), consistent, seen(alone)], false],
-    [
-      'until it met a peer without a disk',
-      [mirrored, consistent, seen({ peerDisk: 'Diskless' }), seen(alone)],
-      false,
-    ],
-  ])('is judged by how it got there: %s', (_, rounds, isConfirmed) => {
-    const { history, report } = play(...rounds);
-    expect([history.isConfirmed, report.summary.declines]).toEqual([isConfirmed, !isConfirmed]);
+  test.each<[string, Situation[], string]>([
+    ['just after it has lost its primary', [seen({}), consistent(), consistent(5999)], 'waits'],
+    ['for longer', [seen({}), consistent(), consistent(6000)], 'declines'],
+    ['when the keeper starts', [consistent()], 'declines'],
+    ['after it has failed', [seen({}), seen({ disk: 'Diskless' }), consistent()], 'declines'],
+    ['long after it has lost its primary', [seen({}), seen(alone), consistent()], 'declines'],
+  ])('%s gets the right verdict', (_, rounds, verdict) => {
+    const history = { isConfirmed: verdict === 'waits' };
+    expect(play(...rounds)).toMatchObject({ verdict, history, change: null });
   });
 });
 
