@@ -55,13 +55,16 @@ const hangingReplacement = byCommand(
   `for _ in {1..500}; do ${READ_STATE}; [ $verdict = starting ] && break; sleep 0.2; done; [ $verdict = starting ] && kill -STOP $pid`,
 );
 
-const linkIsLost: Step = async ({ lab }) => {
-  for (const site of sitesOf(lab))
-    await until(
-      `${site.name} to lose the connection`,
-      async () => !(await drbdAt(site)).isConnected,
-    );
-};
+const untilConnected =
+  (is: boolean): Step =>
+  async ({ lab }) => {
+    for (const site of sitesOf(lab))
+      await until(
+        `${site.name} to ${is ? 'have' : 'lose'} the connection`,
+        async () => (await drbdAt(site)).isConnected === is,
+      );
+  };
+const [linkIsLost, linkIsBack] = [untilConnected(false), untilConnected(true)];
 
 const splitBrain = inTurn(
   // DRBD refuses the promotion until this site, too, has noticed the broken link.
@@ -102,12 +105,27 @@ const standbyHasNotedWrites: Step = async (stage) => {
 };
 
 /** No site can be promoted until the disks have met again, so no write of the service starts a resync. */
-const lossOfAllNetworks = (...more: readonly Step[]): Step[] => [
+const withoutRing = (step: Step): Step[] => [
   directWriter,
   cutOneWay(members, members, 'th dport 9929'),
-  repaired(brokenLink, ...more, untilDemoted, standbyHasNotedWrites),
+  step,
   equalDisks,
 ];
+
+const lossOfAllNetworks = (...more: readonly Step[]): Step[] =>
+  withoutRing(repaired(brokenLink, ...more, untilDemoted, standbyHasNotedWrites));
+
+const crashBesideFailedDisk: Step = async (stage) => {
+  const boot = await inTurn(brokenLink, linkIsLost, powerCut(holder))(stage);
+  const lostDisk = [failedDisk(standby), byCommand(standby, 'drbdadm detach r0/1')];
+  await repaired(
+    ...lostDisk,
+    boot,
+    linkIsBack,
+    repaired(brokenLink, linkIsLost),
+    linkIsBack,
+  )(stage);
+};
 
 /** That host has seen the same block being written while it was the standby. */
 const crashOfNewHolder: Step<DrbdStage> = (stage) => {
@@ -153,6 +171,9 @@ const trials: Trials<DrbdStage> = {
   },
   'a power cut with a write that only the disk of a new holder has': {
     steps: [directWriter, move(standby, arbitrators), crashOfNewHolder],
+  },
+  'a crashed holder that meets the standby twice before that has its disk again': {
+    steps: withoutRing(crashBesideFailedDisk),
   },
   'a power cut at the standby': { steps: [powerCut(standby), worksAlone] },
   'a failed disk at the holder, and then a broken link': {

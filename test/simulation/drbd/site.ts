@@ -328,6 +328,7 @@ function runRepair(kernels: Kernels, site: Site, repair: Repair, facts: KeeperFa
   if (keeper === null || drbd === null) return;
   if (!repair.endsWith('attach')) {
     kernels.disconnect(node);
+    if (repair === 'connect-afresh') Object.assign(node, { hasMetPeer: false, discards: false });
     // DRBD 9 keeps an offer to discard until a handshake or a promotion.
     const isOffered = repair === 'connect-and-discard' || (kernels.isNine && node.discards);
     return void Object.assign(node, { link: 'Connecting', discards: isOffered });

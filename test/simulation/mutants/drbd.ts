@@ -74,6 +74,14 @@ const rows = [
     '',
     'drbd-nine-holder-returns-with-a-stale-disk',
   ],
+  [
+    'drbd-remembers-connection',
+    'DRBD 9 skips the resync after a crash, because it has met the other host since then',
+    'repair.ts',
+    'before.hasMet &&',
+    'false &&',
+    'drbd-nine-crashed-holder-meets-no-disk',
+  ],
 ] as const;
 
 export const drbdMutants = rows.map(([name, recreates, file, find, replace, theme]): Mutant => ({

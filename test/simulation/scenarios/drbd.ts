@@ -121,6 +121,19 @@ const withEightFour: readonly Scenario[] = [
     ),
   },
   {
+    name: 'drbd-crashed-holder-meets-no-disk',
+    story:
+      'The holder crashes with a write of its own, and its first connection ends before the other disk is back. The disks must become equal.',
+    plan: withLongLease(
+      trouble('broken link', 'A', 15_000, 5000),
+      ...withoutRing(15_000, 200_000),
+      powerCut('A', 16_000, 20_000),
+      powerCut('B', 17_000, 10_000),
+      trouble('failed disk', 'B', 18_000, 70_000),
+      trouble('broken link', 'A', 50_000, 15_000),
+    ),
+  },
+  {
     name: 'drbd-holder-loses-its-power',
     story: 'The standby must take over, also if DRBD has doubted its disk for a moment.',
     plan: withLongLease(

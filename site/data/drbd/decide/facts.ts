@@ -60,6 +60,8 @@ export interface RepairMemory {
   readonly connects: number;
   /** How often DRBD has given up after that. */
   readonly refusals: number;
+  /** The keeper has seen a connection that DRBD still remembers. */
+  readonly hasMet: boolean;
   readonly attaches: number;
   readonly attachedMs: number;
 }
@@ -99,6 +101,7 @@ export const newMemory = (stopsAtMs: number | null): KeeperMemory => ({
     attachAtMs: null,
     connects: 0,
     refusals: 0,
+    hasMet: false,
     attaches: 0,
     attachedMs: 0,
   },

@@ -2,6 +2,7 @@
  * A write that fails while the link is dead may have reached the primary's disk alone. DRBD 8.4 finds it in the activity log of a disk
  * that a primary has lost. DRBD 9 skips the resync if both hosts remember their last connection, and have the same generation of the data.
  */
+import type { KeeperFacts } from './facts.ts';
 import { isVersionNine, type DrbdState } from './state.ts';
 
 export type FailingStep = 'begin-generation' | 'demote' | 'detach';
@@ -21,3 +22,14 @@ export const needsFreshStart = (version: string, drbd: DrbdState): boolean =>
   isVersionNine(version) &&
   !drbd.isPrimary &&
   !(drbd.isPeerPrimary && drbd.peerDisk !== 'UpToDate');
+
+/**
+ * Whether only a first connection would resynchronise this disk. After a crash, it counts the blocks of its activity log, but has no
+ * generation of its own. That is still so after a connection to a peer that had no disk.
+ */
+export const needsFirstConnection = (drbd: DrbdState, facts: KeeperFacts): boolean =>
+  isVersionNine(facts.version) &&
+  (drbd.disk === 'UpToDate' || drbd.disk === 'Consistent') &&
+  drbd.peerDisk === null &&
+  drbd.outOfSyncBytes > 0 &&
+  !(drbd.isPrimary || facts.isConfirmed || facts.isAhead);

@@ -1,9 +1,10 @@
 /** Decides when to connect DRBD again, when to attach a disk again, and which side of a split brain gives way. */
 import type { KeeperFacts, RepairMemory } from './facts.ts';
-import { needsFreshStart } from './failed-writes.ts';
+import { needsFirstConnection, needsFreshStart } from './failed-writes.ts';
 import type { DrbdState } from './state.ts';
 
-export type Repair = 'connect' | 'connect-and-discard' | 'attach' | 'disconnect-and-attach';
+export type Repair =
+  'connect' | 'connect-and-discard' | 'connect-afresh' | 'attach' | 'disconnect-and-attach';
 
 /** Another agent may be about to do the same. */
 const FIRST_PAUSE_MS = 4000;
@@ -50,7 +51,10 @@ export function stepRepair(
   const { drbd, isRepairing } = facts;
   // The agent that brings DRBD up again attaches and connects it, and fails if a repair that is overdue comes first.
   if (drbd === null)
-    return { memory: { ...before, attachAtMs: null, connectAtMs: null }, repair: null };
+    return {
+      memory: { ...before, attachAtMs: null, connectAtMs: null, hasMet: false },
+      repair: null,
+    };
   if (isRepairing || (drbd.isPrimary && isDoomed)) return { memory: before, repair: null };
   const attach = stepAttach(before, drbd, facts);
   return attach.repair === null ? stepConnect(attach.memory, drbd, facts) : attach;
@@ -83,12 +87,15 @@ function pauseMs(memory: RepairMemory, facts: KeeperFacts): number {
   return isRefused(memory) ? CONNECT_PAUSE_MS : FIRST_PAUSE_MS;
 }
 
-function stepConnect(before: RepairMemory, { link }: DrbdState, facts: KeeperFacts): RepairStep {
-  const { nowMs, ring } = facts;
+function stepConnect(before: RepairMemory, drbd: DrbdState, facts: KeeperFacts): RepairStep {
+  const [{ link }, { nowMs, ring }] = [drbd, facts];
   if (link === 'connected') {
-    const memory = { ...before, connectAtMs: null, connects: 0, refusals: 0 };
+    const memory = { ...before, connectAtMs: null, connects: 0, refusals: 0, hasMet: true };
     return { memory, repair: null };
   }
+  // It has no pause, because it must come before DRBD connects by itself.
+  if (before.hasMet && needsFirstConnection(drbd, facts))
+    return { memory: { ...before, hasMet: false }, repair: 'connect-afresh' };
   const memory = link === 'alone' ? { ...before, refusals: before.connects } : before;
   const discards = isDispensable(facts);
   // In a split brain, DRBD may give up at only one side. It also forgets an offer to discard after one handshake.

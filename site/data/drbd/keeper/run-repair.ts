@@ -16,7 +16,7 @@ export interface Damaged {
 export const runRepair = (repair: Repair, damaged: Damaged): Promise<void> =>
   repair.endsWith('attach')
     ? attach(damaged, repair === 'disconnect-and-attach')
-    : connect(damaged, repair === 'connect-and-discard');
+    : connect(damaged, repair);
 
 /** A primary of DRBD 9 refuses to let a peer leave that has no disk, and so cannot mark itself as outdated. */
 async function disconnect({ resource, version, drbd }: Damaged): Promise<void> {
@@ -24,13 +24,19 @@ async function disconnect({ resource, version, drbd }: Damaged): Promise<void> {
   if (drbd.link !== 'alone') await run('drbdadm', '--', ...options, 'disconnect', resource);
 }
 
-async function connect(damaged: Damaged, discards: boolean): Promise<void> {
+async function forgetPeer({ resource, drbd }: Damaged): Promise<void> {
+  if (drbd.peerId !== null) await run('drbdsetup', 'del-peer', resource, drbd.peerId);
+}
+
+async function connect(damaged: Damaged, repair: Repair): Promise<void> {
   const { resource, version, drbd } = damaged;
+  if (repair === 'connect-afresh') await forgetPeer(damaged);
   // DRBD 9 connects only to a peer that has been set up, and an interrupted command can leave none.
-  if (isVersionNine(version) && drbd.peerId === null)
+  if (isVersionNine(version) && (drbd.peerId === null || repair === 'connect-afresh'))
     return void (await run('drbdadm', 'adjust', '--skip-disk', resource));
   await disconnect(damaged);
-  await run('drbdadm', '--', ...(discards ? ['--discard-my-data'] : []), 'connect', resource);
+  const options = repair === 'connect-and-discard' ? ['--discard-my-data'] : [];
+  await run('drbdadm', '--', ...options, 'connect', resource);
 }
 
 async function attach(damaged: Damaged, disconnects: boolean): Promise<void> {
@@ -58,7 +64,7 @@ async function hasCrashed(resource: string, lost: readonly Volume[]): Promise<bo
 
 /** The resource stays up, because an agent would count that as a failure, and the other volumes would lose their state. */
 async function startAfresh(damaged: Damaged, lost: readonly Volume[]): Promise<void> {
-  const { resource, drbd } = damaged;
+  const { resource } = damaged;
   await disconnect(damaged);
   await damaged.untilUnobserved();
   for (const { number, minor } of lost) {
@@ -66,7 +72,7 @@ async function startAfresh(damaged: Damaged, lost: readonly Volume[]): Promise<v
     ask('drbdsetup', 'del-minor', minor);
     restoreDeletedVolume(resource);
   }
-  if (drbd.peerId !== null) await run('drbdsetup', 'del-peer', resource, drbd.peerId);
+  await forgetPeer(damaged);
   await run('drbdadm', 'adjust', resource);
 }
 

@@ -297,6 +297,25 @@ describe('a standby whose disk is Consistent', () => {
   });
 });
 
+test.each<[string, Situation, string | null]>([
+  ['has crashed', {}, 'connect-afresh'],
+  ['has a generation of its own', { isAhead: true }, null],
+  ['has met the other disk', { isConfirmed: true }, null],
+  ['runs DRBD 8.4', { version: '8.4.11' }, null],
+])('a secondary that %s reacts once to the end of a connection', (_, situation, repair) => {
+  const seen = (drbd: Partial<DrbdState>): Situation => ({
+    version: '9.2.18',
+    phase: 'standby',
+    isConfirmed: false,
+    isAhead: false,
+    drbd: { isPrimary: false, outOfSyncBytes: 4096, ...drbd },
+    ...situation,
+  });
+  const [met, lost] = [seen({ peerDisk: 'Diskless' }), seen(alone)];
+  const repairs = [play(lost), play(met, lost), play(met, lost, lost)].map((step) => step.repair);
+  expect(repairs).toEqual([null, repair, null]);
+});
+
 test('a holder whose disk is refused does not let the other site discard its data', () => {
   const isSource = (drbd: Partial<DrbdState>) =>
     JSON.parse(play({ phase: 'standby', drbd }).report.summary.note ?? '').isSource;
