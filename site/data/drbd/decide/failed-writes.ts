@@ -29,7 +29,7 @@ export const needsFreshStart = (version: string, drbd: DrbdState): boolean =>
  */
 export const needsFirstConnection = (drbd: DrbdState, facts: KeeperFacts): boolean =>
   isVersionNine(facts.version) &&
-  (drbd.disk === 'UpToDate' || drbd.disk === 'Consistent') &&
+  drbd.volumes.some(({ disk }) => disk === 'UpToDate' || disk === 'Consistent') &&
   drbd.peerDisk === null &&
   drbd.outOfSyncBytes > 0 &&
   !(drbd.isPrimary || facts.isConfirmed || facts.isAhead);

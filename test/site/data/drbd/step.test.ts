@@ -308,7 +308,14 @@ test.each<[string, Situation, string | null]>([
     phase: 'standby',
     isConfirmed: false,
     isAhead: false,
-    drbd: { isPrimary: false, outOfSyncBytes: 4096, ...drbd },
+    // Another volume is being resynchronised.
+    drbd: {
+      isPrimary: false,
+      disk: 'Inconsistent',
+      outOfSyncBytes: 4096,
+      volumes: [{ number: '1', minor: '1', disk: 'UpToDate' }],
+      ...drbd,
+    },
     ...situation,
   });
   const [met, lost] = [seen({ peerDisk: 'Diskless' }), seen(alone)];
