@@ -7,7 +7,7 @@ import {
   type KeeperFacts,
   type KeeperMemory,
 } from '../../../site/data/drbd/decide/facts.ts';
-import { failingSteps, needsFreshStart } from '../../../site/data/drbd/decide/failed-writes.ts';
+import { failingSteps, attachesAlone } from '../../../site/data/drbd/decide/failed-writes.ts';
 import type { Repair } from '../../../site/data/drbd/decide/repair.ts';
 import { ringRecordOf, type RingRecord } from '../../../site/data/drbd/decide/ring-record.ts';
 import { stateIn } from '../../../site/data/drbd/decide/state.ts';
@@ -333,12 +333,11 @@ function runRepair(kernels: Kernels, site: Site, repair: Repair, facts: KeeperFa
     const isOffered = repair === 'connect-and-discard' || (kernels.isNine && node.discards);
     return void Object.assign(node, { link: 'Connecting', discards: isOffered });
   }
-  const isProbed = needsFreshStart(version, drbd);
+  const isAlone = attachesAlone(version, drbd);
   keeper.attachFailure = 'the attach has failed';
-  if (isProbed && node.platter.isBroken) return;
-  const isFresh = isProbed && node.platter.wasPrimary;
-  const isInVain = (): boolean => !isProbed || !kernels.attach(node);
-  if (isFresh || (repair !== 'attach' && isInVain())) kernels.disconnect(node);
+  if (isAlone && node.platter.isBroken) return;
+  const isFresh = isAlone && node.platter.wasPrimary;
+  if (isAlone || repair !== 'attach') kernels.disconnect(node);
   if (isFresh) kernels.renew(node);
   if (kernels.attach(node)) keeper.attachFailure = null;
   if (isFresh) node.link = 'Connecting';

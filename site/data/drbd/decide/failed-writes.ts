@@ -15,10 +15,11 @@ export const failingSteps = (version: string, { disk }: DrbdState): readonly Fai
   isVersionNine(version) && disk === 'UpToDate' ? ['begin-generation', 'demote'] : ['detach'];
 
 /**
- * Whether a disk that a primary has lost is attached to a new device and a new connection, as after a boot. That would end a service that
- * runs here, or that needs another volume of this host. A generation has then begun without the lost disk.
+ * Whether a disk is attached without a connection. With one, DRBD 9 can skip the resync after a crash, or make both hosts its source. A
+ * disk that a primary has lost also gets a new device, as after a boot. Both would end a service that runs here, or that needs another
+ * volume of this host. A generation has then begun without the lost disk.
  */
-export const needsFreshStart = (version: string, drbd: DrbdState): boolean =>
+export const attachesAlone = (version: string, drbd: DrbdState): boolean =>
   isVersionNine(version) &&
   !drbd.isPrimary &&
   !(drbd.isPeerPrimary && drbd.peerDisk !== 'UpToDate');

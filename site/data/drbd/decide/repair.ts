@@ -1,6 +1,6 @@
 /** Decides when to connect DRBD again, when to attach a disk again, and which side of a split brain gives way. */
 import type { KeeperFacts, RepairMemory } from './facts.ts';
-import { needsFirstConnection, needsFreshStart } from './failed-writes.ts';
+import { needsFirstConnection } from './failed-writes.ts';
 import type { DrbdState } from './state.ts';
 
 export type Repair =
@@ -66,12 +66,10 @@ function stepAttach(memory: RepairMemory, drbd: DrbdState, facts: KeeperFacts): 
   const attaches = nowMs - memory.attachedMs > 2 * ATTACH_PAUSE_MS ? 0 : memory.attaches;
   const attachAtMs =
     memory.attachAtMs ?? nowMs + Math.min(FIRST_PAUSE_MS * 2 ** attaches, ATTACH_PAUSE_MS);
-  // While it is connected, DRBD drops a disk that is in a split brain. Only a new connection can settle that.
+  // While it is connected, DRBD 8.4 drops a disk that is in a split brain without an error. Only a new connection can settle that.
   const mayBeDropped = attaches > 0 && drbd.link === 'connected' && !drbd.isPrimary;
   // A disconnect pauses the writes of another holder, so in that case it waits until the disk works again.
-  // DRBD 8.4 drops it without an error. With DRBD 9, the repair disconnects only if the disk can be read, and yet does not attach.
-  const isChecked = attachFailure === null || needsFreshStart(facts.version, drbd);
-  const disconnects = mayBeDropped && (isChecked || ring?.otherHolder === null);
+  const disconnects = mayBeDropped && (attachFailure === null || ring?.otherHolder === null);
   return nowMs < attachAtMs
     ? { memory: { ...memory, attachAtMs }, repair: null }
     : {

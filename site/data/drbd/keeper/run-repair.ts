@@ -1,5 +1,5 @@
 /** Connects DRBD, or attaches its disks. */
-import { needsFreshStart } from '../decide/failed-writes.ts';
+import { attachesAlone } from '../decide/failed-writes.ts';
 import type { Repair } from '../decide/repair.ts';
 import { hasCrashedIn, isVersionNine, type DrbdState, type Volume } from '../decide/state.ts';
 import { readNote, writeNote } from '../host/notes.ts';
@@ -42,20 +42,13 @@ async function connect(damaged: Damaged, repair: Repair): Promise<void> {
 async function attach(damaged: Damaged, disconnects: boolean): Promise<void> {
   const { resource, version, drbd } = damaged;
   const lost = drbd.volumes.filter(({ disk }) => disk === 'Diskless');
-  const isProbed = needsFreshStart(version, drbd);
-  if (isProbed && (await hasCrashed(resource, lost))) return startAfresh(damaged, lost);
-  if (disconnects && !isProbed) await disconnect(damaged);
-  for (const { number } of lost) {
-    const attempt = (): Promise<string> => run('drbdadm', 'attach', `${resource}/${number}`);
-    // After a new connection, DRBD 9 would skip the resync of a peer that has crashed. So that is the second choice.
-    await attempt().catch((thrown: unknown) => {
-      if (!disconnects || !isProbed) throw thrown;
-      return disconnect(damaged).then(attempt);
-    });
-  }
+  const isAlone = attachesAlone(version, drbd);
+  if (isAlone && (await hasCrashed(resource, lost))) return startAfresh(damaged, lost);
+  if (isAlone || disconnects) await disconnect(damaged);
+  for (const { number } of lost) await run('drbdadm', 'attach', `${resource}/${number}`);
 }
 
-/** It throws while a disk cannot be read. */
+/** It throws while a disk cannot be read, so that no disconnect pauses the holder in vain. */
 async function hasCrashed(resource: string, lost: readonly Volume[]): Promise<boolean> {
   for (const { number } of lost)
     if (hasCrashedIn(await run('drbdadm', 'get-gi', `${resource}/${number}`))) return true;

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { ruleOf } from '../../../../core/ring/readiness/obstacles.ts';
 import { newMemory, type KeeperFacts } from '../../../../site/data/drbd/decide/facts.ts';
-import { failingSteps, needsFreshStart } from '../../../../site/data/drbd/decide/failed-writes.ts';
+import { failingSteps, attachesAlone } from '../../../../site/data/drbd/decide/failed-writes.ts';
 import {
   floorWithout,
   type RingRecord,
@@ -270,9 +270,9 @@ test.each<[string, Partial<DrbdState>, string[], boolean]>([
     ['detach'],
     false,
   ],
-])('DRBD %s with %j fails writes by %j, and attaches afresh: %s', (version, state, ...expected) => {
+])('DRBD %s with %j fails writes by %j, and attaches alone: %s', (version, state, ...expected) => {
   const drbd = factsOf({ drbd: state }).drbd ?? expect.fail();
-  expect([failingSteps(version, drbd), needsFreshStart(version, drbd)]).toEqual(expected);
+  expect([failingSteps(version, drbd), attachesAlone(version, drbd)]).toEqual(expected);
 });
 
 describe('a standby whose disk is Consistent', () => {
@@ -433,18 +433,13 @@ describe('a standby', () => {
   });
 
   test.each([
-    [null, 'disconnect-and-attach', '8.4.11'],
-    ['an I/O error', 'attach', '8.4.11'],
-    ['of a split brain', 'disconnect-and-attach', '9.2.18'],
-  ])(
-    'that has no disk after an attach with the failure %s tries %s',
-    (attachFailure, repair, version) => {
-      const at = (nowMs: number) =>
-        standby({ disk: 'Diskless' }, {}, { nowMs, attachFailure, version });
-      expect(play(at(0), at(5000)).repair).toBe('attach');
-      expect(play(at(0), at(5000), at(6000), at(15_000)).repair).toBe(repair);
-    },
-  );
+    [null, 'disconnect-and-attach'],
+    ['an I/O error', 'attach'],
+  ])('that has no disk after an attach with the failure %s tries %s', (attachFailure, repair) => {
+    const at = (nowMs: number) => standby({ disk: 'Diskless' }, {}, { nowMs, attachFailure });
+    expect(play(at(0), at(5000)).repair).toBe('attach');
+    expect(play(at(0), at(5000), at(6000), at(15_000)).repair).toBe(repair);
+  });
 
   test.each([
     ['attach', { disk: 'Diskless' }],
