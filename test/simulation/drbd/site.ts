@@ -314,10 +314,10 @@ function failWrites(kernels: Kernels, site: Site, { version, drbd }: KeeperFacts
   for (const step of drbd === null ? [] : failingSteps(version, drbd)) {
     if (step === 'begin-generation' && !node.platter.isAhead) kernels.beginGeneration(node);
     if (step === 'demote') kernels.demote(node);
+    if (step === 'resume') kernels.resume(node);
     if (step !== 'detach') continue;
     site.notes.isIntact = node.disk === 'UpToDate';
     kernels.loseDisk(node);
-    kernels.resume(node);
     // No disk has the generation that it serves now.
     node.exposed = extend(null);
   }

@@ -5,14 +5,17 @@
 import type { KeeperFacts } from './facts.ts';
 import { isVersionNine, type DrbdState } from './state.ts';
 
-export type FailingStep = 'begin-generation' | 'demote' | 'detach';
+export type FailingStep = 'begin-generation' | 'detach' | 'demote' | 'resume';
 
 /**
  * Ends the suspended writes of a primary that is disconnected. The generation comes first, because nothing would repeat it after the
  * demotion. It would vouch for a volume that has failed (`isAhead`), so such a primary gives up its other disks too.
  */
-export const failingSteps = (version: string, { disk }: DrbdState): readonly FailingStep[] =>
-  isVersionNine(version) && disk === 'UpToDate' ? ['begin-generation', 'demote'] : ['detach'];
+export function failingSteps(version: string, { disk }: DrbdState): readonly FailingStep[] {
+  if (!isVersionNine(version)) return ['detach', 'resume'];
+  // DRBD 9.2.21 suspends a primary without a disk again after each resume.
+  return disk === 'UpToDate' ? ['begin-generation', 'demote'] : ['detach', 'demote'];
+}
 
 /**
  * Whether a disk is attached without a connection. With one, DRBD 9 can skip the resync after a crash, or make both hosts its source. A

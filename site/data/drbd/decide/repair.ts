@@ -55,7 +55,9 @@ export function stepRepair(
       memory: { ...before, attachAtMs: null, connectAtMs: null, hasMet: false },
       repair: null,
     };
-  if (isRepairing || (drbd.isPrimary && isDoomed)) return { memory: before, repair: null };
+  // After a forced demotion, the device stays mounted until the cluster has stopped the service.
+  const isInUse = drbd.isPrimary || facts.phase === 'promoted';
+  if (isRepairing || (isInUse && isDoomed)) return { memory: before, repair: null };
   const attach = stepAttach(before, drbd, facts);
   return attach.repair === null ? stepConnect(attach.memory, drbd, facts) : attach;
 }

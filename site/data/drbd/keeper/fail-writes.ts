@@ -37,6 +37,7 @@ export async function failWrites(
     if (step === 'begin-generation') beginGeneration(resource, drbd);
     if (step === 'demote') ask('drbdsetup', 'secondary', '--force', resource);
     if (step === 'detach') await detach(resource, drbd);
+    if (step === 'resume') resumeWrites(drbd.volumes.map(({ minor }) => minor));
   }
 }
 
@@ -53,7 +54,6 @@ async function detach(resource: string, { disk, volumes }: DrbdState): Promise<v
     if (volume.disk !== 'Diskless') ask('drbdsetup', 'detach', volume.minor, '--force');
   // While a disk is only Failed, a resume gives it a new generation, which DRBD later takes for a split brain.
   await untilGone(resource, / disk:(?!Diskless)/, 'does not detach');
-  resumeWrites(volumes.map(({ minor }) => minor));
 }
 
 async function untilGone(resource: string, event: RegExp, failure: string): Promise<void> {

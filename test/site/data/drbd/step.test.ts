@@ -259,15 +259,20 @@ test('a weak setting is a warning, and does not mark the other site', () => {
 });
 
 test.each<[string, Partial<DrbdState>, string[], boolean]>([
-  ['8.4.11', {}, ['detach'], false],
-  ['8.4.11', { isPrimary: false, disk: 'Diskless' }, ['detach'], false],
+  ['8.4.11', {}, ['detach', 'resume'], false],
+  ['8.4.11', { isPrimary: false, disk: 'Diskless' }, ['detach', 'resume'], false],
   ['9.2.18', {}, ['begin-generation', 'demote'], false],
-  ['9.2.18', { disk: 'Diskless' }, ['detach'], false],
-  ['9.2.18', { isPrimary: false, disk: 'Diskless', isPeerPrimary: true }, ['detach'], true],
+  ['9.2.18', { disk: 'Diskless' }, ['detach', 'demote'], false],
+  [
+    '9.2.18',
+    { isPrimary: false, disk: 'Diskless', isPeerPrimary: true },
+    ['detach', 'demote'],
+    true,
+  ],
   [
     '9.2.18',
     { isPrimary: false, disk: 'Diskless', isPeerPrimary: true, peerDisk: 'Diskless' },
-    ['detach'],
+    ['detach', 'demote'],
     false,
   ],
 ])('DRBD %s with %j fails writes by %j, and attaches alone: %s', (version, state, ...expected) => {
@@ -321,6 +326,14 @@ test.each<[string, Situation, string | null]>([
   const [met, lost] = [seen({ peerDisk: 'Diskless' }), seen(alone)];
   const repairs = [play(lost), play(met, lost), play(met, lost, lost)].map((step) => step.repair);
   expect(repairs).toEqual([null, repair, null]);
+});
+
+test.each([
+  ['promoted', null],
+  ['standby', 'attach'],
+] as const)('after a forced demotion in the phase %s, the repair is %s', (phase, repair) => {
+  const drbd = { ...alone, isPrimary: false, disk: 'Diskless', hasData: false } as const;
+  expect(play({ phase, drbd }, { phase, drbd, nowMs: 5000 }).repair).toBe(repair);
 });
 
 test('a holder whose disk is refused does not let the other site discard its data', () => {
