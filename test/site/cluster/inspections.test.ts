@@ -89,6 +89,15 @@ test.each([
   );
 });
 
+test.each([
+  ['90s', '90s'],
+  ['10s', undefined],
+])('if the monitor may take %s, the one with role=Stopped gets the timeout %s', (given, wanted) => {
+  const monitor = `<operations><op id="m" name="monitor" interval="60s" timeout="${given}"/></operations>`;
+  const [{ options }] = missingStopMonitors(webBehind(null, monitor).cib, ['db']);
+  expect(options.get('timeout')).toBe(wanted);
+});
+
 test('if a file system is found mounted, the service on it is probed first', () => {
   expect(withFollowers({ ...webBehind('Filesystem').inspected.target, resource: 'base' })).toEqual([
     'web',

@@ -1,5 +1,6 @@
 /** Decides which resources a Pacemaker cluster should monitor where they are stopped, to notice a start by hand. */
 import type { Cib, Primitive } from '../../cib/model.ts';
+import { operationTimeoutMs } from '../../cib/query.ts';
 import { membersOf, type Member } from '../host-primitives.ts';
 import { gatedResources } from './dependents.ts';
 import { linksOf, stopOrdersOf } from './links.ts';
@@ -77,13 +78,16 @@ export function missingStopMonitors(cib: Cib, tickets: readonly string[]): reado
     let intervalS = SHORTEST_INTERVAL_S;
     while (used.has(intervalS)) intervalS += 1;
     // Otherwise an error of the agent could ban the resource from the node, and so prevent a failover.
-    return {
-      resource,
-      options: new Map([
-        ['interval', `${String(intervalS)}s`],
-        ['role', 'Stopped'],
-        ['on-fail', 'ignore'],
-      ]),
-    };
+    const options = new Map([
+      ['interval', `${String(intervalS)}s`],
+      ['role', 'Stopped'],
+      ['on-fail', 'ignore'],
+    ]);
+    // It does the work of a probe. As the most frequent monitor, it would also shorten the probe's timeout to its own.
+    const timeoutMsAt = (intervalMs: number): number =>
+      operationTimeoutMs(cib, primitive, { name: 'monitor', intervalMs });
+    if (timeoutMsAt(0) > timeoutMsAt(intervalS * 1000))
+      options.set('timeout', `${String(Math.ceil(timeoutMsAt(0) / 1000))}s`);
+    return { resource, options };
   });
 }
