@@ -69,9 +69,12 @@ const [linkIsLost, linkIsBack] = [untilConnected(false), untilConnected(true)];
 const splitBrain = inTurn(
   // DRBD refuses the promotion until this site, too, has noticed the broken link.
   linkIsLost,
+  // A monitor that happened to see the promotion would count it as a failure.
   byCommand(
     standby,
-    'dmesg --clear && drbdadm primary --force r0 && dd if=/dev/drbd0 of=/dev/drbd0 bs=4k count=1 oflag=direct && drbdadm secondary r0',
+    `set -e; geo resource unmanage drbd-shop-clone --monitor; dmesg --clear
+    drbdadm primary --force r0; dd if=/dev/drbd0 of=/dev/drbd0 bs=4k count=1 oflag=direct; drbdadm secondary r0
+    geo resource manage drbd-shop-clone --monitor`,
   ),
 );
 const settlesSplitBrain: Step = (stage) =>
