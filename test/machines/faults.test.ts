@@ -55,6 +55,16 @@ const hangingReplacement = byCommand(
   `for _ in {1..500}; do ${READ_STATE}; [ $verdict = starting ] && break; sleep 0.2; done; [ $verdict = starting ] && kill -STOP $pid`,
 );
 
+/** As after a command that was interrupted before it had set up the peer, or its addresses. */
+const removedConnection: Step[] = [
+  byCommand(standby, 'drbdadm del-peer r0'),
+  ({ lab }) => untilInSync(lab),
+  byCommand(
+    standby,
+    `set -e; ${READ_STATE}; kill -STOP $pid; drbdadm disconnect r0; drbdadm del-path r0; kill -CONT $pid`,
+  ),
+];
+
 const untilConnected =
   (is: boolean): Step =>
   async ({ lab }) => {
@@ -157,7 +167,7 @@ const trials: Trials<DrbdStage> = {
       byCommand(standby, 'drbdadm detach r0/1 && geo resource disable drbd-shop-clone --wait'),
       byCommand(standby, 'geo resource enable drbd-shop-clone --wait'),
       ({ lab }) => untilInSync(lab),
-      byCommand(standby, drbdMajor === 9 ? 'drbdadm del-peer r0' : 'drbdadm disconnect r0'),
+      ...(drbdMajor === 9 ? removedConnection : [byCommand(standby, 'drbdadm disconnect r0')]),
     ],
   },
   'a move': { steps: [move(standby, arbitrators)], endsAt: standby },

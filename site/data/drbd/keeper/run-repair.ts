@@ -29,14 +29,17 @@ async function forgetPeer({ resource, drbd }: Damaged): Promise<void> {
 }
 
 async function connect(damaged: Damaged, repair: Repair): Promise<void> {
-  const { resource, version, drbd } = damaged;
+  const { resource, version } = damaged;
   if (repair === 'connect-afresh') await forgetPeer(damaged);
-  // DRBD 9 connects only to a peer that has been set up, and an interrupted command can leave none.
-  if (isVersionNine(version) && (drbd.peerId === null || repair === 'connect-afresh'))
-    return void (await run('drbdadm', 'adjust', '--skip-disk', resource));
-  await disconnect(damaged);
+  else await disconnect(damaged);
   const options = repair === 'connect-and-discard' ? ['--discard-my-data'] : [];
-  await run('drbdadm', '--', ...options, 'connect', resource);
+  try {
+    await run('drbdadm', '--', ...options, 'connect', resource);
+  } catch (thrown) {
+    if (!isVersionNine(version)) throw thrown;
+    // DRBD 9 connects only to a peer that has been set up with its addresses, and an interrupted command can leave that undone.
+    await run('drbdadm', 'adjust', '--skip-disk', resource);
+  }
 }
 
 async function attach(damaged: Damaged, disconnects: boolean): Promise<void> {
