@@ -43,6 +43,14 @@ describeMachines('the page on DRBD', () => {
     expect((await expectNoHarm(scene)).holder).toBe('paris');
   });
 
+  test('the release of the standby ends only when that site cannot take over', async () => {
+    const { lyon } = scene;
+    await lyon.say('geo drbd release shop');
+    expect(await lyon.say('geo booth ticket copy shop --json')).toBe('');
+    await lyon.say('geo drbd protect shop r0');
+    await expectNoHarm(scene);
+  });
+
   test('a release and another apply leave the service running', async () => {
     const { paris } = scene;
     const [server, file] = [await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')];

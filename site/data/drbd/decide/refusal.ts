@@ -106,7 +106,7 @@ function doubtAbout(drbd: DrbdState, facts: KeeperFacts): string | null {
   if (drbd.disk === 'Outdated') return 'DRBD has marked it as outdated';
   if (ring === null) return drbd.disk === 'Consistent' && !isIntact ? NOT_COMPARED : null;
   if (ring.floor === null && ring.takesFloor && drbd.peerDisk === null)
-    return 'the ring has never seen it together with the other disk';
+    return 'the ring has no record that it has met the other disk';
   if (isIntact || isConfirmed(drbd, facts)) return null;
   if (ring.floor === floorWithout(ring.self.address))
     return 'the service has run on after this disk had failed';

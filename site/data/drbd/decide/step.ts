@@ -141,7 +141,11 @@ function historyOf(memory: KeeperMemory, facts: KeeperFacts, mustStop: boolean):
     return { isProven: facts.isProven, isIntact: facts.isIntact, isConfirmed: false };
   const isDetached = drbd.disk === 'Diskless' || drbd.disk === 'Consistent';
   const isIntact = facts.isIntact && isDetached && drbd.link !== 'connected';
-  const disk = { isIntact, isConfirmed: isConfirmed(drbd, facts) };
+  // A holder without a keeper records nothing when it goes on alone, so an earlier meeting of the disks proves nothing.
+  const disk =
+    ring?.otherHolder?.hasNoKeeper === true
+      ? { isIntact: false, isConfirmed: false }
+      : { isIntact, isConfirmed: isConfirmed(drbd, facts) };
   // Without a floor, a keeper would not learn of a forced grant.
   if (isInSync(drbd) && facts.misconfiguration === null)
     return { isProven: facts.isProven || (ring?.floor ?? null) !== null, ...disk };

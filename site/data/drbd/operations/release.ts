@@ -3,11 +3,20 @@ import { changeCopy } from '../../../../core/client/ask-copies.ts';
 import { deleteResources } from '../../../../core/cluster/cib/edit/delete-resource.ts';
 import { NO_FLOOR } from '../../../../core/ring/wire/floor.ts';
 import { reasonOf } from '../../any-kind/reason.ts';
+import { ringRecordOf } from '../decide/ring-record.ts';
 import { HANDLER_NAME, namesHandler, withoutOwnLines } from '../decide/settings.ts';
 import { readNote, storeProven, writeNote } from '../host/notes.ts';
 import { fileOf, run, stateOf } from '../host/tools.ts';
 import { changeCluster, ownResource, primitivesIn, readCluster } from './cluster.ts';
-import { must, viewAt, type HostStep, type OwnSite, type WorkFor } from './host-operation.ts';
+import {
+  must,
+  viewAt,
+  waitFor,
+  type HostStep,
+  type HostWork,
+  type OwnSite,
+  type WorkFor,
+} from './host-operation.ts';
 import { readConfiguration, writeConfiguration } from './survey.ts';
 
 /** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
@@ -54,14 +63,45 @@ export const release: WorkFor = async (site) => {
   ];
   const role =
     state === null ? 'is down' : state.isPrimary ? 'stays the primary' : 'stays a secondary';
-  const results = [
-    `geobooth no longer manages ${resource} at this site, where it ${role}`,
-    view.copies.isGranted
-      ? `the other site does not take over until you protect ${resource} again; if something else keeps its disk in sync from now on, run here: geo booth ticket copy ${ticket} other current`
-      : `a service on ${resource} cannot fail over to this site until you protect it again`,
-  ];
-  return { steps, results };
+  const failover = failoverAfter(site, resource);
+  return {
+    steps: [...steps, ...failover.steps],
+    results: [
+      `geobooth no longer manages ${resource} at this site, where it ${role}, and does not bring it up after a boot`,
+      ...failover.results,
+    ],
+  };
 };
+
+/** Only the holder can record that a site must not take over, and DRBD 9 promotes a released disk as soon as it is mounted. */
+function failoverAfter(site: OwnSite, resource: string): HostWork {
+  const { ticket, view } = site;
+  if (view.copies.isGranted) {
+    const result = `the other site does not take over until you protect ${resource} again; if something else keeps its disk in sync from now on, run here: geo booth ticket copy ${ticket} other current`;
+    return { steps: [], results: [result] };
+  }
+  const ring = ringRecordOf(view);
+  const results = [
+    `a service on ${resource} cannot fail over to this site until you protect it again`,
+  ];
+  if (ring?.self.isBehind === true) return { steps: [], results };
+  const risk = `the service can start here without protection until you run "geo drbd protect ${ticket} ${resource}"`;
+  if (ring?.otherHolder?.note?.serves !== true)
+    return {
+      steps: [],
+      results: [`no holder records that this site must not take over, so ${risk}`],
+    };
+  const mark = 'the holder to record that this site must not take over';
+  const isMarked = async (): Promise<boolean> =>
+    ringRecordOf(await viewAt(site))?.self.isBehind === true;
+  const action: HostStep['action'] = (signal) =>
+    waitFor(site, mark, signal, isMarked).catch((thrown: unknown) => {
+      throw new Error(`${resource} is released, but ${risk}: ${reasonOf(thrown)}`, {
+        cause: thrown,
+      });
+    });
+  return { steps: [{ what: `wait for ${mark}`, action }], results };
+}
 
 function releasedFile(resource: string): { readonly path: string; readonly text: string } {
   let path: string;

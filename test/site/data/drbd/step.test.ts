@@ -233,6 +233,14 @@ test.each<[string, Situation, boolean]>([
   expect(report.summary.declines).toBe(declines);
 });
 
+test.each([
+  [false, { isConfirmed: true }],
+  [true, { isConfirmed: false }],
+])('if the holder has no keeper (%s), a standby in sync remembers %j', (hasNoKeeper, history) => {
+  const ring = { token: null, otherHolder: { ...siteAt('B'), hasNoKeeper } };
+  expect(play({ phase: 'standby', drbd: { isPrimary: false }, ring })).toMatchObject({ history });
+});
+
 test('a failed disk that has caught up since then corrects the floor before its promotion', () => {
   const drbd = { ...alone, isPrimary: false };
   expect(play({ phase: 'promote', drbd, ring: { floor: floorWithout('A') } })).toMatchObject({
