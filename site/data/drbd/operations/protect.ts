@@ -183,9 +183,12 @@ const upStep = (resource: string): HostStep => ({
   action: () =>
     run('drbdadm', 'up', resource).catch(async (thrown: unknown) => {
       await run('drbdadm', 'down', resource).catch(() => undefined);
-      throw new Error(
-        `${reasonOf(thrown)}; a new disk first needs "drbdadm create-md ${resource}"`,
-      );
+      const reason = reasonOf(thrown);
+      // That command erases a disk, so no other failure may lead to it.
+      const advice = /no valid meta.?data/i.test(reason)
+        ? `a new disk first needs "drbdadm create-md ${resource}"`
+        : 'if you have renamed the resource, it may still run under its former name';
+      throw new Error(`${reason}; ${advice}`);
     }),
 });
 
