@@ -15,7 +15,7 @@ import { isWitness } from '../../ring/config/witness-address.ts';
 import type { Member } from '../../ring/member/model.ts';
 import { hasSpoken, isGeobooth, type Peer } from '../../ring/member/peer.ts';
 import type { Clock, Defer } from '../../ring/member/ports.ts';
-import { driftPpm, type ClockReading } from '../../ring/view/clock-drift.ts';
+import { readClock, type KnownClock } from '../../ring/view/clock-drift.ts';
 import type { HeardReport } from '../../ring/report/heard-reports.ts';
 import { contactIn, type MemberReport } from '../../ring/report/member-report.ts';
 import { newlyBlockedEnds } from '../../ring/readiness/paths.ts';
@@ -81,15 +81,6 @@ interface Heard {
 }
 
 type Unanswered = Problem & { readonly otherPort?: number };
-
-/** The drift is measured against a reading some minutes old, so that a change of the drift shows. */
-interface KnownClock {
-  readonly first: ClockReading;
-  /** null: not known yet. */
-  readonly driftPpm: number | null;
-}
-
-const COMPARED_MS = 600_000;
 
 const unheard: Heard = {
   asking: null,
@@ -328,19 +319,6 @@ const isKnownIn = (report: MemberReport | undefined, { address }: RingMember): b
 export function heartbeatMs({ tickets }: Member): number {
   const renewals = [...tickets.values()].map(({ config }) => config.renewalMs);
   return Math.min(HEARTBEAT_MS_MAX, Math.max(HEARTBEAT_MS_MIN, Math.min(...renewals)));
-}
-
-/** Starts again when the member's host was rebooted. */
-function readClock(
-  before: KnownClock | null,
-  { theirMs, ...between }: Omit<ClockReading, 'theirMs'> & { readonly theirMs: number | undefined },
-): KnownClock | null {
-  if (theirMs === undefined) return null;
-  const last = { ...between, theirMs };
-  if (before === null || theirMs < before.first.theirMs) return { first: last, driftPpm: null };
-  const isOld = last.askedMs - before.first.askedMs > COMPARED_MS;
-  const drift = driftPpm(before.first, last) ?? before.driftPpm;
-  return { first: isOld ? last : before.first, driftPpm: drift };
 }
 
 /** Why a member cannot give a report. */

@@ -27,3 +27,27 @@ export function driftPpm(first: ClockReading, last: ClockReading): number | null
   const certainDrift = lowestRate > 1 ? lowestRate - 1 : highestRate < 1 ? highestRate - 1 : 0;
   return Math.round(certainDrift * 1_000_000);
 }
+
+/** The drift is measured against a reading some minutes old, so that a change of the drift shows. */
+export interface KnownClock {
+  readonly first: ClockReading;
+  readonly last: ClockReading;
+  /** null: not known yet. */
+  readonly driftPpm: number | null;
+}
+
+const COMPARED_MS = 600_000;
+
+/** Starts again when the member's host was rebooted. */
+export function readClock(
+  before: KnownClock | null,
+  { theirMs, ...between }: Omit<ClockReading, 'theirMs'> & { readonly theirMs: number | undefined },
+): KnownClock | null {
+  if (theirMs === undefined) return null;
+  const last = { ...between, theirMs };
+  if (before === null || theirMs < before.last.theirMs)
+    return { first: last, last, driftPpm: null };
+  const isOld = last.askedMs - before.first.askedMs > COMPARED_MS;
+  const drift = driftPpm(before.first, last) ?? before.driftPpm;
+  return { first: isOld ? last : before.first, last, driftPpm: drift };
+}
