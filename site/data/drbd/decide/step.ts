@@ -135,17 +135,19 @@ function observe(before: KeeperMemory, facts: KeeperFacts): KeeperMemory {
   };
 }
 
+function trustInDisk(drbd: DrbdState, facts: KeeperFacts): Omit<DiskHistory, 'isProven'> {
+  // A holder without a keeper records nothing when it goes on alone, so an earlier meeting of the disks proves nothing.
+  if (facts.ring?.otherHolder?.hasNoKeeper === true) return { isIntact: false, isConfirmed: false };
+  const isDetached = drbd.disk === 'Diskless' || drbd.disk === 'Consistent';
+  const isIntact = facts.isIntact && isDetached && drbd.link !== 'connected';
+  return { isIntact, isConfirmed: isConfirmed(drbd, facts) };
+}
+
 function historyOf(memory: KeeperMemory, facts: KeeperFacts, mustStop: boolean): DiskHistory {
   const { drbd, ring } = facts;
   if (drbd === null)
     return { isProven: facts.isProven, isIntact: facts.isIntact, isConfirmed: false };
-  const isDetached = drbd.disk === 'Diskless' || drbd.disk === 'Consistent';
-  const isIntact = facts.isIntact && isDetached && drbd.link !== 'connected';
-  // A holder without a keeper records nothing when it goes on alone, so an earlier meeting of the disks proves nothing.
-  const disk =
-    ring?.otherHolder?.hasNoKeeper === true
-      ? { isIntact: false, isConfirmed: false }
-      : { isIntact, isConfirmed: isConfirmed(drbd, facts) };
+  const disk = trustInDisk(drbd, facts);
   // Without a floor, a keeper would not learn of a forced grant.
   if (isInSync(drbd) && facts.misconfiguration === null)
     return { isProven: facts.isProven || (ring?.floor ?? null) !== null, ...disk };
