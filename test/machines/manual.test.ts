@@ -45,8 +45,8 @@ describeMachines('the page on DRBD', () => {
 
   test('the release of the standby ends only when that site cannot take over', async () => {
     const { lyon } = scene;
-    await lyon.say('geo drbd release shop');
-    expect(await lyon.say('geo booth ticket copy shop --json')).toBe('');
+    const { stdout } = await lyon.run('geo drbd release shop && geo status shop');
+    expect(oneLine(stdout)).toMatch(/UNPROTECTED: lyon is (?:\S+ \w+ )?behind/);
     await lyon.say('geo drbd protect shop r0');
     await expectNoHarm(scene);
   });
