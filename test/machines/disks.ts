@@ -11,7 +11,7 @@ export const STATE = '[ ! -e /proc/drbd ] || drbdsetup events2 --now --statistic
 const valuesIn = (state: string, key: string): string[] =>
   [...state.matchAll(new RegExp(` ${key}:(\\S+)`, 'g'))].map(([, value]) => value);
 
-/** `role`: its own. The other fields have a value for each volume. */
+/** `role`: its own. `logWrites`: those to the activity log of the first volume. The lists have a value for each volume. */
 export async function drbdAt(site: Host) {
   const lines = (await site.say(STATE)).split('\n');
   // The resource comes first, and DRBD 9 lists its volumes in any order.
@@ -25,6 +25,7 @@ export async function drbdAt(site: Host) {
     role: valuesIn(state, 'role').at(0),
     isConnected: valuesIn(state, 'connection').includes('Connected'),
     isInSync: disks.length > 0 && disks.every(isMirrored),
+    logWrites: Number(valuesIn(state, 'al-writes').at(0)),
     disks,
     sizes: valuesIn(state, 'size').map((kib) => 1024 * Number(kib)),
   };
