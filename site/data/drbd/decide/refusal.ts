@@ -98,7 +98,7 @@ export const isConfirmed = (drbd: DrbdState, history: DiskHistory): boolean =>
 const isLastCopy = ({ others, floor }: RingRecord, { isAhead }: KeeperFacts): boolean =>
   isAhead && others.every(({ address, isBehind }) => isBehind || floor === floorWithout(address));
 
-const NOT_COMPARED = 'it has not met the other disk since it was attached';
+const NOT_COMPARED = 'nothing shows that it is as new as the other disk';
 
 /** DRBD asks no handler when a disk fails, and that disk may come back later with its old data. */
 function doubtAbout(drbd: DrbdState, facts: KeeperFacts): string | null {

@@ -95,7 +95,7 @@ function failoverAfter(site: OwnSite, resource: string): HostWork {
   const isMarked = async (): Promise<boolean> =>
     ringRecordOf(await viewAt(site))?.self.isBehind === true;
   const action: HostStep['action'] = (signal) =>
-    waitFor(site, mark, signal, isMarked).catch((thrown: unknown) => {
+    waitFor(site, 'the keeper of the holder', signal, isMarked).catch((thrown: unknown) => {
       throw new Error(`${resource} is released, but ${risk}: ${reasonOf(thrown)}`, {
         cause: thrown,
       });
