@@ -31,6 +31,15 @@ export async function drbdAt(site: Host) {
   };
 }
 
+/** Writes the first volume of a primary again, so that its activity log has every extent. Returns `logWrites`. */
+export async function fillActivityLog(site: Host): Promise<number> {
+  const mebibytes = Math.floor((await drbdAt(site)).sizes[0] / 2 ** 20);
+  await site.say(`set -e; fsfreeze --freeze /var/lib/mysql
+dd if=/dev/drbd0 of=/dev/drbd0 bs=1M count=${String(mebibytes)} iflag=direct oflag=direct
+fsfreeze --unfreeze /var/lib/mysql`);
+  return (await drbdAt(site)).logWrites;
+}
+
 /** The blocks in which the disks of two sites differ, with both contents. It leaves out DRBD's metadata. */
 function differences(sites: readonly Host[], sizes: readonly number[]): Map<string, Buffer> {
   const found = new Map<string, Buffer>();

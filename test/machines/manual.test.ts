@@ -7,7 +7,7 @@ import { commitAt, holder, powerCut, repaired } from '../lab/faults.ts';
 import { expectNoHarm, suffer } from '../lab/ordeal.ts';
 import { oneLine } from '../lab/until.ts';
 import { commitsIn } from '../lab/writes.ts';
-import { differingBlocks, drbdAt } from './disks.ts';
+import { differingBlocks, drbdAt, fillActivityLog } from './disks.ts';
 import { deviceOf } from './machine.ts';
 import { prepareDisks, put, restoreRing, type } from './page.ts';
 import { example } from './rings.ts';
@@ -60,11 +60,11 @@ describeMachines('the page on DRBD', () => {
     await paris.say('printf /bin/true >/sys/module/drbd/parameters/usermode_helper');
     const { stderr } = await paris.run('geo drbd protect shop r0 --dry-run');
     await paris.say(/run: (printf .*) \[drbd-settings\]/.exec(stderr)?.[1] ?? expect.fail(stderr));
-    const { logWrites } = await drbdAt(paris);
+    const filled = drbdMajor === 9 ? await fillActivityLog(paris) : null;
     await type(scene, 'Start the service');
     await expectNoHarm(scene);
-    // The client writes to the same few places, which DRBD stores again only if its activity log was emptied.
-    if (drbdMajor === 9) expect((await drbdAt(paris)).logWrites).toBeGreaterThan(logWrites);
+    // The count begins again when the log is emptied, and the client writes to only a few extents.
+    if (filled !== null) expect((await drbdAt(paris)).logWrites).toBeLessThan(filled);
     expect([await serverAt(paris), await paris.say('cat /etc/drbd.d/r0.res')]).toEqual([
       server,
       file,
