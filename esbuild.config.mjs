@@ -41,6 +41,12 @@ const programs = {
   fuzz: 'test/fuzz/main.ts',
 };
 
+/** What the lease threads of the daemons run. Each has a file of its own, because a thread keeps all of its file in memory. */
+const threads = {
+  'site-leases.cjs': 'site/leases.ts',
+  'arbitrator-leases.cjs': 'arbitrator/leases.ts',
+};
+
 const { version } = JSON.parse(await readFile('package.json', 'utf8'));
 const commit = sourceCommit('.');
 const entryPoints = Object.entries(programs).map(([name, source]) => ({ in: source, out: name }));
@@ -178,6 +184,11 @@ await writeFile(
   join(outDir, '.npmignore'),
   tools.flatMap((name) => [`/${name}\n`, `/${name}.map\n`]).join(''),
 );
+for (const [file, source] of Object.entries(threads)) {
+  const [inject, outfile] = [['core/host/crash-trace.ts'], join(outDir, file)];
+  noteModules(await build({ ...settings, entryPoints: [source], inject, outfile }));
+  await finishMap(file);
+}
 for (const file of partsOf.keys()) {
   const plugins = [loadedLater(file)];
   const stdin = { contents: partsText(file), resolveDir: '.', sourcefile: file };

@@ -7,7 +7,11 @@ import { readDaemonLine } from '../core/cli/booth/daemon-arguments.ts';
 import type { FlagName } from '../core/cli/terminal/options.ts';
 import { readLine } from '../core/cli/terminal/read-line.ts';
 
-const role: DaemonRole = { role: 'arbitrator', openCluster: () => Promise.resolve(ok(null)) };
+const role: DaemonRole = {
+  role: 'arbitrator',
+  leaseThread: 'arbitrator-leases.cjs',
+  openCluster: () => Promise.resolve(ok(null)),
+};
 
 const ringsFlags: readonly FlagName[] = [
   '--rings',

@@ -1,22 +1,25 @@
 /** The program geobooth-site: the daemon of a member with a cluster, which runs resources while it holds tickets. */
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { type Problem, err, ok, type Result } from '../core/base/problem.ts';
+import { type Problem, ok, type Result } from '../core/base/problem.ts';
 import { SITE_NODE_ID } from '../core/cluster/cib/empty.ts';
 import { isProgram, programFolder } from '../core/daemon/process/program.ts';
-import type { DaemonRole, OpenedCluster, DaemonSettings } from '../core/daemon/settings.ts';
+import type {
+  ClusterWorld,
+  DaemonRole,
+  OpenedCluster,
+  DaemonSettings,
+} from '../core/daemon/settings.ts';
 import { runDaemon } from '../core/cli/booth/run-daemon.ts';
 import { readSiteKey, siteKeyIn } from '../core/client/here/site-key.ts';
 import { readNodeCopy } from '../core/client/here/site-state-store.ts';
 import { defer } from '../core/host/defer.ts';
-import type { Clock, Log } from '../core/ring/member/ports.ts';
-import { bootClock } from '../core/host/boot-clock.ts';
 import { makeFolder } from '../core/host/atomic-file.ts';
 import { redirectFormerSocket } from './io/cib/former-socket.ts';
 import { takeGuardParent } from './guard/parent.ts';
 import { faultOfSocketPath, isGuardThere } from './guard/socket.ts';
 import { startByGuard } from './guard/start-by-guard.ts';
-import { withMoveStandby } from './cluster/move-standby.ts';
+import type { PacemakerCalls, PacemakerReads } from './io/threads/calls.ts';
 import { agentSearchPath, usualFolders, type AgentFolders } from '../core/host/agent-folders.ts';
 import { noteHostShutdown } from './io/agent/unit-order.ts';
 
@@ -25,7 +28,11 @@ const AGENT_GRACE_MS = 2000;
 
 /** Runs the site with the arguments of `boothd daemon`; resolves with the exit code. */
 export const main = (argv: readonly string[], known?: DaemonSettings): Promise<number> =>
-  runDaemon(argv, { role: 'site', openCluster, findStarter, loadOffers }, known);
+  runDaemon(
+    argv,
+    { role: 'site', leaseThread: 'site-leases.cjs', openCluster, findStarter, loadOffers },
+    known,
+  );
 
 const loadOffers: NonNullable<DaemonRole['loadOffers']> = async () => {
   const { findOffer } = await import('./data/postgres/server/offer.ts');
@@ -61,53 +68,39 @@ const guardCommand = (): readonly string[] => [
 const agentPath = (): string => agentSearchPath(process.env['PATH']);
 
 const openCluster: DaemonRole['openCluster'] = async (settings, world) => {
-  const opened = await openOwn(settings, world);
-  if (!opened.ok || opened.value === null) return opened;
-  return ok({ ...opened.value, port: withMoveStandby(opened.value.port, { ...world, defer }) });
-};
-
-const openOwn: DaemonRole['openCluster'] = async (
-  settings,
-  world,
-): Promise<Result<OpenedCluster | null, Problem>> => {
   switch (settings.local.cluster) {
     case 'none':
       return ok(null);
-    case 'pacemaker': {
-      const { runPacemaker } = await import('./io/pacemaker/run-pacemaker.ts');
-      const { pacemakerReports } = await import('./io/pacemaker/reports.ts');
-      const report = pacemakerReports([process.execPath, join(programFolder(), 'geobooth-look')]);
-      const { close, takeSeat, ...opened } = runPacemaker({
-        clock: bootClock(),
-        log: world.log,
-        report,
-        isLeaseEnforced: settings.local.isLeaseEnforced,
-      });
-      const seat = await takeSeat({ stateDir: settings.stateDir, ring: settings.config.name });
-      if (!seat.ok) {
-        close();
-        const message = `${seat.error.message}; if this site has no Pacemaker, set cluster = embedded in NAME.local.conf`;
-        return err({ ...seat.error, message });
-      }
-      const { withInspector } = await import('./io/inspector.ts');
-      const { pacemakerInspection } = await import('./io/pacemaker/inspection.ts');
-      const { watchNodes } = await import('./io/pacemaker/watch-nodes.ts');
-      const unwatch = watchNodes(world.log);
-      const closeAll = (): Promise<void> => {
-        unwatch();
-        return Promise.resolve(close());
-      };
-      return ok(
-        withInspector(
-          { ...opened, report, seat: seat.value, close: closeAll },
-          { clock: world.clock, defer, ...pacemakerInspection(agentFolders(settings), world.log) },
-        ),
-      );
-    }
+    case 'pacemaker':
+      return ok(await openPacemaker(settings, world));
     case 'embedded':
       return openEmbedded(settings, world);
   }
 };
+
+async function openPacemaker(
+  settings: DaemonSettings,
+  { clock, log, line }: ClusterWorld,
+): Promise<OpenedCluster> {
+  const { pacemakerReports } = await import('./io/pacemaker/reports.ts');
+  const { readAnswer } = await import('./pacemaker/cib-answer.ts');
+  const { withInspector } = await import('./io/inspector.ts');
+  const { pacemakerInspection } = await import('./io/pacemaker/inspection.ts');
+  const { watchNodes } = await import('./io/pacemaker/watch-nodes.ts');
+  const report = pacemakerReports([process.execPath, join(programFolder(), 'geobooth-look')]);
+  line.serve<PacemakerReads>({ readReports: report, readXml: readAnswer });
+  const { askNow } = line.remote<PacemakerCalls>();
+  const unwatch = watchNodes(log);
+  return withInspector(
+    {
+      report,
+      shortcomings: () => askNow('shortcomings'),
+      changedThere: () => askNow('changedThere'),
+      close: () => Promise.resolve(unwatch()),
+    },
+    { clock, defer, ...pacemakerInspection(agentFolders(settings), log) },
+  );
+}
 
 const agentFolders = ({ config }: Pick<DaemonSettings, 'config'>): AgentFolders => ({
   ...usualFolders,
@@ -122,12 +115,12 @@ const agentFolders = ({ config }: Pick<DaemonSettings, 'config'>): AgentFolders 
 
 async function openEmbedded(
   { stateDir, local, config }: DaemonSettings,
-  { clock, log }: { readonly clock: Clock; readonly log: Log },
+  { clock, log, line }: ClusterWorld,
 ): Promise<Result<OpenedCluster, Problem>> {
-  const { runEmbedded } = await import('./io/run-embedded.ts');
+  const { serveEmbedded } = await import('./io/threads/serve-embedded.ts');
   const { clusterReports } = await import('./io/cluster-report.ts');
   const { findGroupFolders } = await import('./io/kill/group-folders.ts');
-  const opened = await runEmbedded({
+  const opened = await serveEmbedded(line, {
     stateDir,
     node: { id: SITE_NODE_ID, name: hostname() },
     agents: { ...agentFolders({ config }), ...(await findGroupFolders(stateDir)) },
@@ -144,7 +137,7 @@ async function openEmbedded(
   await redirectFormerSocket(stateDir);
   const { withInspector } = await import('./io/inspector.ts');
   const cluster: OpenedCluster = {
-    port: opened.value,
+    onChange: (listener) => void opened.value.onChange(listener),
     report: clusterReports(() => Promise.resolve(ok(opened.value.snapshot()))),
     answer: (request) => opened.value.answer(request),
     // Resources keep running: the next daemon takes them over, and the guard stops them if the lease expires (R14).

@@ -8,7 +8,11 @@ import type { Sockets } from '../../core/daemon/network/sockets.ts';
 import { type ActiveConfig, activate } from '../../core/daemon/reload/active-config.ts';
 import { reloadObstacles } from '../../core/daemon/reload/compare-settings.ts';
 import { openRevisionBook } from '../../core/daemon/reload/revision-book.ts';
-import { type OwnReportOptions, ownReport } from '../../core/daemon/reports/own-report.ts';
+import {
+  NO_HANDLERS,
+  type OwnReportOptions,
+  ownReport,
+} from '../../core/daemon/reports/own-report.ts';
 import { type ReportQueue, reportQueue } from '../../core/daemon/reports/report-queue.ts';
 import type { RunningMember } from '../../core/daemon/run-member.ts';
 import type { DaemonSettings } from '../../core/daemon/settings.ts';
@@ -64,7 +68,7 @@ export async function startRing(
   const { member } = running;
   const onChange = (next: DaemonSettings): void => void keepAddresses(next, log);
   onChange(settings);
-  answerReports(report, active, { member, clock, handlers });
+  answerReports(report, active, { member, clock });
   return ok({
     name,
     running,
@@ -89,7 +93,7 @@ export async function startRing(
 function answerReports(
   queue: ReportQueue,
   active: ActiveConfig,
-  own: Pick<OwnReportOptions, 'member' | 'clock' | 'handlers'>,
+  own: Pick<OwnReportOptions, 'member' | 'clock'>,
 ): void {
   const { config, self, stateDir } = active.current;
   const inForce = (): Uint8Array => active.current.configBytes;
@@ -98,6 +102,7 @@ function answerReports(
     config: configFiles(config, self, inForce, openRevisionBook(stateDir)),
     local: () => active.current.local,
     cluster: null,
+    handlerResults: () => NO_HANDLERS,
     moves: () => [],
     webhookTrouble: () => null,
   };

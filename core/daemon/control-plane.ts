@@ -33,7 +33,7 @@ import type { RingReports, RingReportsOptions } from './reports/ring-reports.ts'
 import { serveHttp, type OwnWorld } from './http/serve-http.ts';
 import type { SiteAccess } from '../api/site-access.ts';
 import type { Sharing } from './site/share-with-nodes.ts';
-import type { DaemonSettings } from './settings.ts';
+import type { DaemonSettings, Seat } from './settings.ts';
 import { emptySiteState, runsElsewhere } from '../api/site-state.ts';
 import { apiPortOf, freeApiPort, keepApiPort } from '../client/here/api-port.ts';
 import { certificateFilesOf } from '../ring/config/model.ts';
@@ -55,6 +55,8 @@ export interface ControlPlaneOptions extends Omit<
   'settings' | 'config' | 'moves' | 'local' | 'onKnowledge' | 'runs'
 > {
   readonly settings: DaemonSettings;
+  /** null: the daemon of this member always runs on this host. */
+  readonly seat: Pick<Seat, 'isOwn'> | null;
   readonly reloading: Reloading;
   readonly log: Log;
   readonly events: EventFeed;
@@ -160,7 +162,7 @@ function ownParts(options: ControlPlaneOptions, { live, sharing, place }: Opened
     place: place && { ...place, address: local.apiListen?.address ?? self.address.text },
     pageFolder: join(programFolder(), 'page'),
     cluster: options.cluster?.answer,
-    site: ownSite(settings, member, sharing),
+    site: ownSite(settings, options, sharing),
     loadOffers: options.loadOffers,
     geoOptions: geoOptionsOf(settings),
   };
@@ -220,15 +222,16 @@ const nodeName = (): string => process.env['OCF_RESKEY_CRM_meta_on_node'] ?? hos
 /** null: this member has only one host. */
 async function sharingOf({
   settings: { stateDir, config },
-  cluster,
+  seat,
   member,
+  note,
   clock,
   onFinding,
 }: ControlPlaneOptions): Promise<Sharing | null> {
-  if (cluster?.seat === undefined) return null;
+  if (seat === null) return null;
   const { shareWithNodes } = await import('./site/share-with-nodes.ts');
   const { wasKeyEnded } = await import('./site/merge-files.ts');
-  const first = cluster.seat.isOwn ? 'restart' : 'takeover';
+  const first = seat.isOwn ? 'restart' : 'takeover';
   const sharing = await shareWithNodes({
     stateDir,
     ring: config.name,
@@ -245,7 +248,7 @@ async function sharingOf({
   const own = first === 'takeover' ? await readFormerKey(stateDir, clock) : null;
   if (own !== null && wasKeyEnded(sharing.state() ?? emptySiteState, keyFingerprint(own.key)))
     await removeFormerKey(stateDir);
-  else member.formerKey ??= own;
+  else if (own !== null) note({ kind: 'former-key', former: own });
   return sharing;
 }
 

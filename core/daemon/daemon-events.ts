@@ -1,6 +1,6 @@
 /** Sends every event of the daemon to its log, to the event stream of HTTP clients, to the history and to the metrics. */
 import { nodeFiles } from '../host/node-files.ts';
-import type { Log } from '../ring/member/ports.ts';
+import type { Log, LogEvent } from '../ring/member/ports.ts';
 import { newTally, type Tally } from '../ring/metrics/tally.ts';
 import { levelOf, logProblem, openLogger } from './daemon-log.ts';
 import { eventNotifiers } from './alert/send-alerts.ts';
@@ -8,9 +8,17 @@ import { recordEvents, type EventRecorder, type HistoryListener } from './histor
 import { eventFeed, publishing, type EventFeed } from './http/event-feed.ts';
 import type { DaemonSettings } from './settings.ts';
 
+export interface EventOrigin {
+  readonly epochMs: number;
+  /** The address of the client whose request has caused the event. */
+  readonly client: string | null;
+}
+
 export interface DaemonEvents {
   /** Each event written here goes to all of them. */
   readonly log: Log;
+  /** Writes an event of the lease thread, with the time at which it has happened there. */
+  readonly writeEarlier: (event: LogEvent, origin: EventOrigin) => void;
   readonly stream: EventFeed;
   readonly history: EventRecorder;
   readonly tally: Tally;
@@ -26,9 +34,11 @@ export interface DaemonEvents {
 
 export function daemonEvents(settings: DaemonSettings, isInBackground: boolean): DaemonEvents {
   let inForce = settings;
-  const logger = openLogger(() => inForce, isInBackground);
-  const stream = eventFeed({ epochMs: Date.now });
-  const history = recordEvents({ self: settings.self.address.text, epochMs: Date.now });
+  let origin: EventOrigin | null = null;
+  const epochMs = (): number => origin?.epochMs ?? Date.now();
+  const logger = openLogger(() => inForce, isInBackground, epochMs);
+  const stream = eventFeed({ epochMs });
+  const history = recordEvents({ self: settings.self.address.text, epochMs });
   const tally = newTally();
   const kept = publishing(history.recording(logger), stream);
   const log: Log = {
@@ -41,6 +51,11 @@ export function daemonEvents(settings: DaemonSettings, isInBackground: boolean):
   return {
     webhookTrouble: () => webhookTrouble(),
     log,
+    writeEarlier: (event, from) => {
+      origin = from;
+      history.during(from.client, () => log.write(event));
+      origin = null;
+    },
     stream,
     history,
     tally,

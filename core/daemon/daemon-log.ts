@@ -11,7 +11,11 @@ import type { TicketState } from '../ring/ticket/state.ts';
 import type { DaemonSettings } from './settings.ts';
 
 /** In the background the log also goes to the system log; in the foreground systemd or the user keeps it. */
-export function openLogger(inForce: () => DaemonSettings, isInBackground: boolean): Logger {
+export function openLogger(
+  inForce: () => DaemonSettings,
+  isInBackground: boolean,
+  epochMs: () => number = Date.now,
+): Logger {
   const settings = inForce();
   const { flags, self } = settings;
   return createLogger({
@@ -19,6 +23,7 @@ export function openLogger(inForce: () => DaemonSettings, isInBackground: boolea
     level: levelOf(settings),
     destination: logDestination(2, () => hasShortLeases(inForce().config)),
     member: self.address.text,
+    epochMs,
     system: isInBackground ? systemLog(`boothd-${self.role}`) : null,
   });
 }

@@ -4,7 +4,6 @@
  * same loop with different ports.
  */
 import { msBetween } from '../base/instant.ts';
-import type { Problem } from '../base/problem.ts';
 import type { MemberEffect } from '../ring/member/effect.ts';
 import {
   onAttributeStored,
@@ -15,7 +14,6 @@ import { beginWrite, endWrite, forgetWrites } from '../ring/member/journal-write
 import { noteFlush } from '../ring/member/flush-times.ts';
 import {
   createMember,
-  type Member,
   type MemberSetup,
   type Moment,
   type Recollection,
@@ -31,7 +29,8 @@ import type {
 import { marginAfterCommit } from '../ring/member/commit-margin.ts';
 import { onDatagram } from '../ring/member/receive.ts';
 import { bootEntry, ticketEntries, ticketEntry } from '../ring/member/journal-entry.ts';
-import { reloadObstacles, type NewConfiguration } from '../ring/member/reload.ts';
+import { takeNote } from '../ring/member/notes.ts';
+import { reloadObstacles } from '../ring/member/reload.ts';
 import {
   nextAlarm,
   noteYielded,
@@ -42,6 +41,7 @@ import {
 import { runInfo } from '../ring/member/advertised-state.ts';
 import { awaitLongLeases } from './before-exit.ts';
 import { isNoteworthy, changeNotices, type ChangeNotices } from './change-notices.ts';
+import type { MemberAccess } from './member-access.ts';
 import { followPorts } from './follow-ports.ts';
 import {
   answerClient,
@@ -66,29 +66,13 @@ import { witnessesInLoop, type WitnessLoop, type Witnesses } from './witness/in-
 import { isProbe } from '../ring/wire/probe.ts';
 import { probeLine, type ProbeLine } from './network/probe-line.ts';
 
-export interface RunningMember {
-  /** For reading only: status, metrics and tests. */
-  readonly member: Member;
+export interface RunningMember extends MemberAccess {
   readonly witnesses: Witnesses['running'];
-  readonly changes: ChangeNotices;
   readonly probes: ProbeLine;
   receiveDatagram(bytes: Uint8Array): void;
   receiveRequest(connection: number, bytes: Uint8Array, address?: string): void;
-  /** Sets the tickets for which this site lets other sites stand for election first. */
-  readonly yieldTickets: (tickets: ReadonlySet<string>) => void;
-  /** Sets the held tickets for which another site is ready. */
-  readonly noteSuccessors: (tickets: readonly string[]) => void;
-  /** Reasons why this configuration cannot be put in force now; empty: it can. */
-  obstaclesTo(next: NewConfiguration): readonly Problem[];
-  /**
-   * Puts another configuration in force between two inputs, all of it or nothing. `done` gets the reasons
-   * of a refusal; none: it is in force.
-   */
-  reload(next: NewConfiguration, done: (reasons: readonly Problem[]) => void): void;
   /** Entries for a new journal: everything that must survive a restart. */
   snapshot(): JournalEntry[];
-  /** Calls back when the services would survive a restart of this daemon, or when that cannot be arranged. */
-  readonly prepareExit: (done: () => void) => void;
   /** Ignores further inputs and drops waiting effects. */
   stop(): void;
 }
@@ -101,6 +85,8 @@ export interface RunOptions extends Pick<WitnessLoop, 'openWitness'> {
   readonly bootId: string | null;
   /** Calls back after this time; the simulator uses its own clock. */
   readonly defer: Defer;
+  /** Called whenever the member changes, before any port is told about that. */
+  readonly onInput?: (() => void) | undefined;
 }
 
 interface Loop extends Speaker {
@@ -135,7 +121,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   const { bootId } = options;
   const epochMs = ports.clock.epochMs();
   member.senderInfo = { ...member.senderInfo, ...runInfo({ ...recollection, bootId, epochMs }) };
-  member.isGuarded = ports.cluster?.isGuarded === true;
+  member.isGuarded = ports.cluster?.renew !== undefined;
   member.hasCluster = ports.cluster?.onStops !== undefined;
   rememberLists(loop);
   loop.capacity.tell();
@@ -159,6 +145,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     receiveRequest: (connection, bytes, address) => {
       react(loop, (moment) => onClientRequest(member, moment, { connection, address }, bytes));
     },
+    note: (note) => takeNote(member, ports.clock.now(), note),
     yieldTickets: (tickets) => react(loop, (moment) => noteYielded(member, moment, tickets)),
     noteSuccessors: (tickets) => ports.cluster?.noteSuccessors?.(tickets),
     obstaclesTo: (next) => reloadObstacles(member, ports.clock.now(), next),
@@ -186,6 +173,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
 /** Handles one input: first all overdue alarms (R6), then the input itself. */
 function react(loop: Loop, input: (moment: Moment) => readonly MemberEffect[]): void {
   if (loop.isStopped) return;
+  loop.options.onInput?.();
   const { clock } = loop.options.ports;
   const moment: Moment = { now: clock.now(), epochMs: clock.epochMs() };
   perform(loop, onAlarm(loop.member, moment));
@@ -246,6 +234,9 @@ function execute(loop: Loop, effect: MemberEffect): void {
     case 'commit':
       if (isNewest(loop, effect)) loop.commits.push(effect);
       return;
+    case 'renew':
+      loop.member.commitMarginMs = marginAfterCommit(loop.member.commitMarginMs, 0);
+      return ports.cluster?.renew?.(effect.change);
     case 'run-handler':
       return startHandler(loop, effect);
     case 'stop-handler':
@@ -388,6 +379,7 @@ function rememberLists(loop: Loop): void {
   options.ports.journal.append([ownEntry(loop)], (failure) => {
     if (failure !== null) loseJournal(loop, failure.message);
     else if (member.lists === lists) member.areListsStored = true;
+    options.onInput?.();
   });
 }
 
@@ -395,6 +387,7 @@ const ownEntry = ({ member, options: { bootId, ports } }: Loop): JournalEntry =>
   bootEntry(bootId, ports.clock.epochMs(), member.senderInfo.start, member.lists);
 
 function tell(loop: Loop, level: LogEvent['level'], event: string, message: string): void {
+  loop.options.onInput?.();
   loop.options.ports.log.write({ level, event, message, fields: {} });
   loop.changes.note();
 }

@@ -32,6 +32,7 @@ import { impliedSelf } from './implied-self.ts';
 import type { SharedMemory } from './site-memory.ts';
 import { stateDirOf } from '../client/here/state-dir.ts';
 import { anyAddress, canListenAt } from '../host/local-address.ts';
+import type { ThreadLine } from '../host/thread-line.ts';
 import { untrustedConfig } from '../client/here/untrusted-files.ts';
 
 /** Command line of a daemon; null or false: not given. */
@@ -210,10 +211,12 @@ const wrongRole = ({ address, role }: RingMember, runnable: MemberRole): Problem
 /** What a site or an arbitrator adds to the common daemon. */
 export interface DaemonRole {
   readonly role: MemberRole;
-  /** Opens the site's cluster; null: the member has none. */
+  /** The file in the folder of the programs that the lease thread runs. */
+  readonly leaseThread: string;
+  /** Opens the part of the site's cluster that the main thread has, before `LeaseRole.openCluster`; null: the member has none. */
   readonly openCluster: (
     settings: DaemonSettings,
-    world: { readonly clock: Clock; readonly log: Log },
+    world: ClusterWorld,
   ) => Promise<Result<OpenedCluster | null, Problem>>;
   /** Finds the process that must become the daemon's parent; null: any process may start it. */
   readonly findStarter?: (settings: DaemonSettings) => Promise<StartDaemon | null>;
@@ -221,8 +224,34 @@ export interface DaemonRole {
   readonly loadOffers?: () => Promise<FindOffer>;
 }
 
-export interface OpenedCluster {
+/** What a site or an arbitrator adds to the lease thread. */
+export interface LeaseRole {
+  /** null: the member has no cluster. */
+  readonly openCluster: (
+    settings: DaemonSettings,
+    world: ClusterWorld,
+  ) => Promise<Result<MemberCluster | null, Problem>>;
+}
+
+export interface ClusterWorld {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** To the part of the cluster in the other thread. */
+  readonly line: ThreadLine;
+}
+
+/** The cluster as the member uses it. */
+export interface MemberCluster {
   readonly port: ClusterPort;
+  /** Present where the daemon may run on any of several hosts of the cluster. */
+  readonly seat?: Seat;
+  readonly close: () => void;
+}
+
+/** The cluster as reports and commands use it. */
+export interface OpenedCluster {
+  /** Calls the listener when the cluster's report on a ticket may have changed. */
+  readonly onChange?: (listener: () => void) => void;
   /** State of each ticket in this cluster, also of tickets that other sites hold. Never rejects. */
   readonly report: (
     tickets: readonly string[],
@@ -233,8 +262,6 @@ export interface OpenedCluster {
   readonly shortcomings?: () => readonly Obstacle[];
   /** Tickets granted or revoked in the cluster by another program than this daemon; absent: impossible. */
   readonly changedThere?: () => ReadonlyMap<string, Obstacle>;
-  /** Present where the daemon may run on any of several hosts of the cluster. */
-  readonly seat?: Seat;
   readonly close: () => Promise<void>;
   /**
    * Call it when the host shuts down, before `close`: stops all resources, then gives the tickets to other sites. Absent:

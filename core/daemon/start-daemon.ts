@@ -2,27 +2,24 @@
 import { type Problem, ok, type Result, problem } from '../base/problem.ts';
 import { bootClock } from '../host/boot-clock.ts';
 import { defer } from '../host/defer.ts';
-import type { Log, MemberPorts } from '../ring/member/ports.ts';
+import type { Clock, Log } from '../ring/member/ports.ts';
 import type { ShutdownStep } from '../host/shutdown.ts';
-import { configuredHandlers } from './handler/configured-handlers.ts';
 import type { DaemonEvents } from './daemon-events.ts';
 import { memberDial } from './network/member-dial.ts';
 import { lockDaemon } from './process/lock.ts';
 import { logProblem, logWarning } from './daemon-log.ts';
-import { earlyRequests } from './network/early-requests.ts';
-import { openMemory } from './journal/restore-state.ts';
+import type { LeasePart, StartCalls } from './leases/calls.ts';
+import { remoteMember, type RemoteMember } from './leases/remote-member.ts';
+import { startLeaseThread, type LeaseThread } from './leases/start-thread.ts';
+import type { MemberAccess } from './member-access.ts';
 import { raisePriorityFor } from './process/priority.ts';
 import { reloading, type Reloading } from './reload/reload.ts';
 import { announceStop } from './reports/announcer.ts';
 import { reportQueue } from './reports/report-queue.ts';
 import type { DaemonRole, DaemonSettings, OpenedCluster } from './settings.ts';
-import type { RunningMember } from './run-member.ts';
-import { openSockets } from './network/sockets.ts';
-import { startMember } from './start-member.ts';
 import { rememberAddresses } from '../client/here/host-names.ts';
 import { errnoText } from '../host/errno.ts';
 import { changeUser } from './process/change-user.ts';
-import { siteWitnesses } from './witness/site-witnesses.ts';
 import { createKeyOfNewSite } from './site/own-key.ts';
 import { takeOverWaiting } from './history/waiting-events.ts';
 import type { ControlPlaneOptions } from './control-plane.ts';
@@ -43,72 +40,49 @@ export interface DaemonStart {
 }
 
 export interface RunningDaemon {
-  readonly running: RunningMember;
+  readonly running: MemberAccess;
   readonly cluster: OpenedCluster | null;
   readonly reloads: Reloading;
+}
+
+interface Opening extends DaemonStart {
+  readonly thread: LeaseThread;
+  readonly clock: Clock;
+  readonly closeLater: (name: string, run: () => Promise<void>, boundMs?: number) => void;
 }
 
 /** After a failure, run the steps to close what was opened. */
 export async function startDaemon(start: DaemonStart): Promise<Result<RunningDaemon, Problem>> {
   const { settings, role, events } = start;
-  const { log, history, tally } = events;
-  const closeLater = (name: string, run: () => Promise<void>, boundMs = STEP_MS): void =>
+  const { log, history } = events;
+  const closeLater: Opening['closeLater'] = (name, run, boundMs = STEP_MS) =>
     void start.steps.push({ name, boundMs, run });
-  const report = (all: readonly Problem[]): void => all.forEach((found) => logProblem(log, found));
-  report(settings.warnings);
+  const clock = bootClock();
+  const reportRequests = reportQueue({ clock, defer });
+  const thread = startLeaseThread({
+    file: role.leaseThread,
+    settings,
+    events,
+    report: reportRequests,
+  });
+  closeLater('lease thread', () => Promise.resolve(thread.release()));
+  for (const found of settings.warnings) logProblem(log, found);
   const lock = await lockDaemon(settings);
   if (!lock.ok) return lock;
   closeLater('lock file', lock.value.release);
-  const keyProblems = await createKeyOfNewSite(settings);
-  const memory = await openMemory(settings.stateDir, settings.self.role, tally.onFlush);
-  if (!memory.ok) return memory;
-  closeLater('journal', memory.value.close);
-  report([...keyProblems, ...memory.value.findings]);
-  closeLater('history', events.openHistory());
-  const requests = earlyRequests((failure) => logWarning(log, failure));
-  const clock = bootClock();
-  const servesSince = clock.now();
-  let farewell = (): Promise<void> => Promise.resolve();
-  closeLater('farewell', () => farewell());
-  const sockets = await openSockets(settings, requests.listener);
-  if (!sockets.ok) return sockets;
-  closeLater('sockets', sockets.value.close);
-  const changed = changeUser(settings);
-  const opened = changed.ok ? await role.openCluster(settings, { clock, log }) : changed;
+  const opened = await openMember({ ...start, thread, clock, closeLater });
   if (!opened.ok) return opened;
-  const cluster = opened.value;
-  if (cluster !== null) closeLater('cluster', cluster.close, CLUSTER_STEP_MS);
-  const { handlers, follow } = configuredHandlers(settings);
-  closeLater('handlers', handlers.close);
-  const reportRequests = reportQueue({ clock, defer });
-  const { datagrams, clients } = sockets.value;
-  const health = await healthOf(settings, closeLater);
-  const ports = { clock, datagrams, clients, handlers, report: reportRequests, log, ...health };
-  const witnesses = siteWitnesses(settings, log);
-  closeLater('witnesses', witnesses.close);
-  const known = { memory: memory.value, cluster, servesSince, openWitness: witnesses.open };
-  const started = await startMember({ settings, ...known, ports });
-  if (!started.ok) return started;
-  const { running, close } = started.value;
-  closeLater('member', close, MEMBER_STEP_MS);
-  farewell = () => announceStop(running.member, memberDial(running.member, clock));
-  requests.passTo(running, history);
-  const followers = [follow, events.follow, raisePriorityFor, keepAddressesIn(log)];
+  const { running, cluster, seat } = opened.value;
+  const followers = [running.follow, events.follow, raisePriorityFor, keepAddressesIn(log)];
   const onChange = (next: DaemonSettings): void => followers.forEach((heed) => void heed(next));
   const remembered = keepAddresses(settings, log);
   const reloads = reloading(settings, { running, clock, log, onChange });
-  // Loaded only now: the member already renews its leases meanwhile.
+  // Loaded only now, so that the member starts sooner.
   const { openControlPlane } = await import('./control-plane.ts');
   const plane = await openControlPlane({
-    settings,
-    clock,
-    log,
+    ...{ settings, clock, log, reportRequests, cluster, seat },
     ...eventParts(events),
-    reportRequests,
-    handlers,
-    cluster,
-    ...partsOf(running),
-    witnesses: witnesses.view(running.witnesses),
+    ...running,
     reloading: reloads,
     loadOffers: role.loadOffers,
     onFinding: (found) => logWarning(log, found),
@@ -118,6 +92,48 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   await remembered;
   const declared = lock.value.declareStarted();
   return declared.ok ? ok({ running, cluster, reloads }) : declared;
+}
+
+interface OpenedMember extends Pick<ControlPlaneOptions, 'cluster' | 'seat'> {
+  readonly running: RemoteMember;
+}
+
+/** The stages of the two threads alternate. */
+async function openMember(opening: Opening): Promise<Result<OpenedMember, Problem>> {
+  const { settings, role, events, thread, clock, closeLater } = opening;
+  const [{ log }, { line }] = [events, thread];
+  const { ask, tell } = line.remote<StartCalls>();
+  const closeThere = (part: LeasePart, boundMs?: number): void =>
+    closeLater(part, () => ask('close', part), boundMs);
+  const keyProblems = await createKeyOfNewSite(settings);
+  const findings = await ask('openJournal');
+  if (!findings.ok) return findings;
+  closeThere('journal');
+  for (const found of [...keyProblems, ...findings.value]) logProblem(log, found);
+  closeLater('history', events.openHistory());
+  let farewell = (): Promise<void> => Promise.resolve();
+  closeLater('farewell', () => farewell());
+  const listening = await ask('openSockets');
+  if (!listening.ok) return listening;
+  closeThere('sockets');
+  const changed = changeUser(settings);
+  const opened = changed.ok ? await role.openCluster(settings, { clock, log, line }) : changed;
+  if (!opened.ok) return opened;
+  const cluster = opened.value;
+  if (cluster !== null) closeLater('cluster', cluster.close, CLUSTER_STEP_MS);
+  const seat = await ask('openCluster');
+  if (!seat.ok) return seat;
+  closeThere('cluster');
+  await watchHealthOf(opening, (unfit) => tell('noteFitness', unfit));
+  closeThere('handlers');
+  closeThere('witnesses');
+  const started = await ask('startMember');
+  if (!started.ok) return started;
+  closeThere('member', MEMBER_STEP_MS);
+  const running = remoteMember(thread, settings);
+  cluster?.onChange?.(() => running.changes.note());
+  farewell = () => announceStop(running.member, memberDial(running.member, clock));
+  return ok({ running, cluster, seat: seat.value });
 }
 
 export function keepAddresses(settings: DaemonSettings, log: Log): Promise<void> {
@@ -130,16 +146,16 @@ export function keepAddresses(settings: DaemonSettings, log: Log): Promise<void>
   });
 }
 
-/** Nothing without health checks; an arbitrator takes no tickets. */
-async function healthOf(
-  { local, self }: DaemonSettings,
-  closeLater: (name: string, run: () => Promise<void>) => void,
-): Promise<Pick<MemberPorts, 'onFitness'>> {
-  if (local.healthChecks.length === 0 || self.role !== 'site') return {};
+/** An arbitrator takes no tickets. */
+async function watchHealthOf(
+  { settings: { local, self }, closeLater }: Opening,
+  listener: StartCalls['noteFitness'],
+): Promise<void> {
+  if (local.healthChecks.length === 0 || self.role !== 'site') return;
   const { watchHealth } = await import('./handler/health-checks.ts');
   const { onFitness, close } = watchHealth(local.healthChecks, process.env['PATH'] ?? '');
   closeLater('health checks', close);
-  return { onFitness };
+  onFitness(listener);
 }
 
 const eventParts = ({
@@ -152,23 +168,6 @@ const eventParts = ({
   tally,
   askers: history.askers,
   webhookTrouble,
-});
-
-const partsOf = ({
-  member,
-  yieldTickets,
-  noteSuccessors,
-  changes,
-  probes,
-}: RunningMember): Pick<
-  RunningMember,
-  'member' | 'yieldTickets' | 'noteSuccessors' | 'changes' | 'probes'
-> => ({
-  probes,
-  member,
-  yieldTickets,
-  noteSuccessors,
-  changes,
 });
 
 const keepAddressesIn =

@@ -1,11 +1,10 @@
 /** Starts the member with what journal, cluster and stored keys remember. */
-import { randomBytes } from 'node:crypto';
 import type { Instant } from '../base/instant.ts';
 import { type Problem, err, ok, type Result, warning } from '../base/problem.ts';
-import { seededRandom } from '../base/random.ts';
 import { bootId } from '../host/boot-clock.ts';
 import { defer } from '../host/defer.ts';
 import { localTimeText } from '../host/local-time.ts';
+import { newRandom } from '../host/new-random.ts';
 import { modeObstacles } from '../ring/member/mode-change.ts';
 import type { FormerKey, Recollection } from '../ring/member/model.ts';
 import type { ClusterTicket, Log, MemberPorts } from '../ring/member/ports.ts';
@@ -16,7 +15,7 @@ import { formerKeyAtStart, maintainKeyFiles } from './reload/former-key.ts';
 import { withoutHangs } from './journal/journal-hang.ts';
 import { keepRevokeCost, readRevokeCost } from './journal/revoke-cost.ts';
 import type { Memory } from './journal/restore-state.ts';
-import type { OpenedCluster, DaemonSettings } from './settings.ts';
+import type { MemberCluster, DaemonSettings } from './settings.ts';
 import { runMember, type RunningMember, type RunOptions } from './run-member.ts';
 import { keepSiteMemory, type MemoryKeeper, recallSite } from './site-memory.ts';
 import { siteKeyOf } from './site/own-key.ts';
@@ -24,11 +23,12 @@ import { siteKeyOf } from './site/own-key.ts';
 export interface MemberStart {
   readonly settings: DaemonSettings;
   readonly memory: Memory;
-  readonly cluster: OpenedCluster | null;
+  readonly cluster: MemberCluster | null;
   /** When the daemon began to accept requests. */
   readonly servesSince: Instant;
   /** Absent at an arbitrator that serves many rings. */
   readonly openWitness?: RunOptions['openWitness'];
+  readonly onInput?: RunOptions['onInput'];
   readonly ports: Omit<MemberPorts, 'random' | 'journal' | 'cluster'>;
 }
 
@@ -86,9 +86,9 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
     cluster: cluster?.port ?? null,
     keepRevokeCost: (costMs: number): void => keepRevokeCost(stateDir, costMs),
   };
-  const { openWitness } = start;
+  const { openWitness, onInput } = start;
   running = runMember(
-    { setup, ports: allPorts, bootId: bootId(), defer, openWitness },
+    { setup, ports: allPorts, bootId: bootId(), defer, openWitness, onInput },
     recollection,
   );
   memory.keepFrom(running.snapshot);
@@ -144,12 +144,10 @@ const notHandedOver = ({ message }: Problem): Problem =>
     `the cluster did not store the votes and promises of this site: ${message}; if the daemon starts on another node next, it may abstain from votes for a while`,
   );
 
-const newRandom = () => seededRandom(randomBytes(4).readUInt32LE());
-
 /** The tickets as the cluster stores them; null: they cannot be read, which is logged. */
 function loadTickets(
   { config }: DaemonSettings,
-  cluster: OpenedCluster | null,
+  cluster: MemberCluster | null,
   log: Log,
 ): Promise<ReadonlyMap<string, ClusterTicket> | null> {
   if (cluster === null) return Promise.resolve(new Map());

@@ -4,6 +4,7 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Readable } from 'node:stream';
+import { isMainThread } from 'node:worker_threads';
 import { signalGroup } from './process-group.ts';
 import { onProgramExit, releaseShell, runInShell } from './resident-shell.ts';
 
@@ -158,7 +159,7 @@ function follow(
   return { pid, cancel: () => stop('cancelled') };
 }
 
-/** Programs get the usual umask 022, not the stricter one of the daemon. They need not read their input. */
+/** Programs get the usual umask 022, not a stricter one of this process. They need not read their input. */
 function start({
   file,
   args,
@@ -168,7 +169,8 @@ function start({
   cwd = '/',
   endsWithCaller = false,
 }: BoundedProgram): ChildProcess | Error {
-  const umask = process.umask(0o022);
+  // A worker thread cannot set it, so its process has that one already.
+  const umask = isMainThread ? process.umask(0o022) : null;
   try {
     if (isFrequent === true) return runInShell([file, ...args], environment, input ?? '');
     const stdio = [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'] as const;
@@ -184,7 +186,7 @@ function start({
   } catch (thrown) {
     return thrown instanceof Error ? thrown : new Error(String(thrown));
   } finally {
-    process.umask(umask);
+    if (umask !== null) process.umask(umask);
   }
 }
 

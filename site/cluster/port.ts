@@ -3,7 +3,7 @@ import type { Instant } from '../../core/base/instant.ts';
 import type { Role } from '../../core/cluster/scheduler/resource-state.ts';
 import type { ClusterPort, TicketStops } from '../../core/ring/member/ports.ts';
 
-export interface SiteCluster extends ClusterPort {
+export interface SiteCluster extends Omit<ClusterPort, 'renew'> {
   /** Whether all resources tied to the ticket have stopped; a ticket that is held is not drained. */
   drained(ticket: string): Drain;
   /** Calls the listener after each change, never from within a call of this interface; returns how to unsubscribe. */

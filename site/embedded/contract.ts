@@ -20,6 +20,8 @@ export type EmbeddedInput =
       readonly request: number;
       readonly changes: readonly TicketCommit[];
     }
+  /** Must come before any other input once the ring has made these renewals: without them a lease would seem to have expired. */
+  | { readonly kind: 'renew'; readonly changes: readonly TicketCommit[] }
   | {
       readonly kind: 'attribute';
       readonly request: number;
@@ -133,6 +135,8 @@ export type GuardWord =
       readonly isDraining: boolean;
       /** When the resources that may be killed are killed, whoever is stopping them; absent: unchanged. */
       readonly killAt?: Instant | undefined;
+      /** `TicketCommit.issuedAt` of the lease behind these times, which a renewal moves. Absent: no lease runs. */
+      readonly issuedAt?: Instant | undefined;
       /** Lists of stop operations: lists run in parallel, each in its order; null: unchanged. */
       readonly stops: readonly (readonly GuardStop[])[] | null;
     }

@@ -19,6 +19,7 @@ interface Wanted {
   readonly actAt: Instant;
   readonly isDraining: boolean;
   readonly killAt?: Instant | undefined;
+  readonly issuedAt?: Instant | undefined;
   readonly limitAt: Instant | null;
 }
 
@@ -47,9 +48,18 @@ export function updatePendingStops(turn: Turn): void {
     const isListNew = known?.basis !== state.basis || known.listed !== listed;
     // The lists of an earlier daemon are replaced only together with their time.
     if (!isNews(known, wanted) && (!isListNew || known?.basis === null)) continue;
-    const { actAt, isDraining, killAt } = wanted;
+    const { actAt, isDraining, killAt, issuedAt } = wanted;
     const stops = isListNew ? guardStopsOf(state, lists) : null;
-    words.push({ kind: 'owe', word: (word += 1), ticket, actAt, isDraining, killAt, stops });
+    words.push({
+      kind: 'owe',
+      word: (word += 1),
+      ticket,
+      actAt,
+      isDraining,
+      killAt,
+      issuedAt,
+      stops,
+    });
     const listWord = isListNew ? word : known.listWord;
     pendingStops.set(ticket, { ...wanted, listWord, listed, basis: state.basis });
   }
@@ -117,6 +127,7 @@ function wantedFor(state: EmbeddedState, ticket: string, now: Instant): Wanted |
     return {
       actAt: grant.stopAt,
       killAt: killAtOf(state, ticket),
+      issuedAt: grant.issuedAt,
       isDraining: false,
       limitAt: null,
     };
@@ -133,6 +144,7 @@ function wantedFor(state: EmbeddedState, ticket: string, now: Instant): Wanted |
     isDraining: true,
     limitAt,
     killAt: killAtOf(state, ticket),
+    issuedAt: state.grants.get(ticket)?.issuedAt,
   };
 }
 
@@ -140,6 +152,7 @@ function wantedFor(state: EmbeddedState, ticket: string, now: Instant): Wanted |
 function isNews(known: PendingStops | undefined, wanted: Wanted): boolean {
   if (known?.isDraining !== wanted.isDraining || known.limitAt !== wanted.limitAt) return true;
   if (known.killAt !== wanted.killAt) return true;
+  if ((known.issuedAt === undefined) !== (wanted.issuedAt === undefined)) return true;
   if (!wanted.isDraining) return wanted.actAt !== known.actAt;
   const isLast = wanted.actAt === wanted.limitAt && wanted.actAt > known.actAt;
   return isLast || wanted.actAt - known.actAt >= DRAIN_SIGN_MS;

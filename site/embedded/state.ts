@@ -24,7 +24,7 @@ import type { ScheduleContext } from '../../core/cluster/scheduler/host-state.ts
 import type { Recurring } from '../../core/cluster/transition/recurring.ts';
 import type { Walk } from '../../core/cluster/transition/walk-plan.ts';
 import type { XmlElement } from '../../core/cluster/xml/element.ts';
-import type { CommitOutcome, TicketStops } from '../../core/ring/member/ports.ts';
+import type { CommitOutcome, TicketCommit, TicketStops } from '../../core/ring/member/ports.ts';
 
 export interface EmbeddedState {
   readonly node: NodeReference;
@@ -37,6 +37,8 @@ export interface EmbeddedState {
   readonly waitingChange: WaitingChange | null;
   /** Renewals that are not in `document` yet, by ticket. */
   readonly renewals: ReadonlyMap<string, TicketChange>;
+  /** The newest renewal of each ticket. It can arrive before the grant that it renews. */
+  readonly leases: ReadonlyMap<string, TicketCommit>;
   /** Every configured primitive with its group, by id, in the order of the configuration. */
   readonly members: ReadonlyMap<string, Member>;
   /** The tickets whose loss stops a resource. */
@@ -137,6 +139,8 @@ export interface Grant {
   readonly granted: boolean;
   /** The resources begin to stop then unless the ring renews the lease; null: no lease. */
   readonly stopAt: Instant | null;
+  /** See `TicketCommit.issuedAt`. Absent: no lease. */
+  readonly issuedAt?: Instant | undefined;
   readonly term: number;
   /** When resources that may be killed are killed: at `stopAt`, or as a revoke says. Absent: no other site relies on that. */
   readonly killAt?: Instant | undefined;
@@ -231,6 +235,7 @@ export interface PendingStops {
   readonly actAt: Instant;
   readonly isDraining: boolean;
   readonly killAt?: Instant | undefined;
+  readonly issuedAt?: Instant | undefined;
   /** The word with the newest lists of stops. No resource of the ticket starts before the guard has confirmed it. */
   readonly listWord: number;
   /** `EmbeddedState.basis` when the lists were made; null: an earlier daemon has sent them. */

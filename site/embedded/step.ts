@@ -18,6 +18,7 @@ import { updateStartUp } from './start-up.ts';
 import { advance, PARALLEL_MAX, probeAgain, replan } from './replan.ts';
 import {
   commitTickets,
+  renewTickets,
   storeAttribute,
   tellWrittenGrants,
   withdrawUnwrittenGrants,
@@ -98,6 +99,7 @@ export function startEmbedded(start: EmbeddedStart, moment: Moment): StepResult 
       cib,
       waitingChange: null,
       renewals: new Map(),
+      leases: new Map(),
       ...indexOf(cib, start.node),
       basis: 0,
       reportedStops: { watched: new Set(), byTicket: new Map() },
@@ -149,13 +151,14 @@ export function startEmbedded(start: EmbeddedStart, moment: Moment): StepResult 
   return settle(turn);
 }
 
-/** Handles one input, after checking for expired leases. */
+/** Handles one input, after checking for expired leases. Only renewals come before that check. */
 export function stepEmbedded(
   state: EmbeddedState,
   input: EmbeddedInput,
   moment: Moment,
 ): StepResult {
   const turn = beginTurn(state, moment);
+  if (input.kind === 'renew') renewTickets(turn, input.changes);
   updateUnreliableGrants(turn);
   recheck(turn);
   take(turn, input);
@@ -232,6 +235,7 @@ function take(turn: Turn, input: EmbeddedInput): void {
       return noteKilled(turn, input);
     case 'found-running':
       return input.resources.forEach((resource) => probeAgain(turn, resource));
+    case 'renew':
     case 'wake':
       return;
     case 'leave':

@@ -18,21 +18,23 @@ import { alertTicket } from './alert.ts';
 import { neededMs } from './declared-stops.ts';
 import { awaitDisk } from './disk.ts';
 import { refusalWhileLeaving } from './host-shutdown.ts';
+import { isRenewalOf, renewed } from './newest-lease.ts';
 import type { Grant } from './state.ts';
 import { updateUnreliableGrants } from './unreliable-grants.ts';
 import { keepRenewals, storeTickets } from './tickets-in-cib.ts';
 import { type Turn, log } from './turn.ts';
 import { refusalWithoutGuard } from './unguarded.ts';
 
-/** Applies grants, revokes and renewals, and answers the request when they are on disk. */
+/** Applies grants and revokes, and answers the request when they are on disk. */
 export function commitTickets(turn: Turn, request: number, asked: readonly TicketCommit[]): void {
   const settled = asked.flatMap((change) => {
     const failure = refusalWithoutGuard(turn, change) ?? refusalWhileLeaving(turn, change);
     return failure === null ? [] : [{ ticket: change.ticket, failure }];
   });
-  const changes = asked.filter(({ ticket }) => !settled.some((one) => one.ticket === ticket));
-  const flipped = changes.filter((change) => isGranted(turn, change.ticket) !== change.granted);
-  const isRenewal = flipped.length === 0 && changes.every(({ granted }) => granted);
+  const refused = new Set(settled.map(({ ticket }) => ticket));
+  const changes = asked.flatMap((one) => (refused.has(one.ticket) ? [] : renewed(turn.state, one)));
+  const flipped = new Set(changes.filter((one) => isGranted(turn, one.ticket) !== one.granted));
+  const isRenewal = flipped.size === 0 && changes.every(({ granted }) => granted);
   const attributes = changes.map((change) => ticketChange(turn, change));
   const stored = isRenewal ? keepRenewals(turn, attributes) : storeTickets(turn, attributes);
   if (!stored.ok) {
@@ -40,21 +42,7 @@ export function commitTickets(turn: Turn, request: number, asked: readonly Ticke
     awaitDisk(turn, { kind: 'commit', request, tickets: [], settled: [...settled, ...failed] });
     return;
   }
-  const grants = new Map(turn.state.grants);
-  for (const change of changes) {
-    const known = grants.get(change.ticket);
-    const revision = flipped.includes(change) ? turn.state.disk.revision : (known?.revision ?? 0);
-    grants.set(change.ticket, {
-      granted: change.granted,
-      stopAt: change.granted ? (change.stopAt ?? change.leaseUntil) : null,
-      killAt: killAtAfter(change, known, flipped.includes(change) ? turn.moment.now : undefined),
-      isWithoutQuorum: change.isWithoutQuorum === true,
-      term: change.term,
-      declaredStopMs: change.granted ? declaredIn(turn, change) : (known?.declaredStopMs ?? null),
-      revision,
-    });
-  }
-  turn.state = { ...turn.state, grants };
+  noteGrants(turn, changes, flipped);
   for (const change of flipped) noteFlip(turn, change);
   updateUnreliableGrants(turn);
   awaitDisk(turn, {
@@ -62,10 +50,45 @@ export function commitTickets(turn: Turn, request: number, asked: readonly Ticke
     request,
     tickets: changes.map(({ ticket }) => ({
       ticket,
-      revision: grants.get(ticket)?.revision ?? 0,
+      revision: turn.state.grants.get(ticket)?.revision ?? 0,
     })),
     settled,
   });
+}
+
+/** Moves the ends of the leases under which tickets are granted. */
+export function renewTickets(turn: Turn, renewals: readonly TicketCommit[]): void {
+  const { grants } = turn.state;
+  const newest = new Map(renewals.map((one) => [one.ticket, one]));
+  turn.state = { ...turn.state, leases: new Map([...turn.state.leases, ...newest]) };
+  const changes = [...newest.values()].filter((one) => isRenewalOf(grants.get(one.ticket), one));
+  keepRenewals(
+    turn,
+    changes.map((change) => ticketChange(turn, change)),
+  );
+  noteGrants(turn, changes, new Set());
+}
+
+function noteGrants(
+  turn: Turn,
+  changes: readonly TicketCommit[],
+  flipped: ReadonlySet<TicketCommit>,
+): void {
+  const grants = new Map(turn.state.grants);
+  for (const change of changes) {
+    const known = grants.get(change.ticket);
+    grants.set(change.ticket, {
+      granted: change.granted,
+      stopAt: change.granted ? (change.stopAt ?? change.leaseUntil) : null,
+      issuedAt: change.issuedAt,
+      killAt: killAtAfter(change, known, flipped.has(change) ? turn.moment.now : undefined),
+      isWithoutQuorum: change.isWithoutQuorum === true,
+      term: change.term,
+      declaredStopMs: change.granted ? declaredIn(turn, change) : (known?.declaredStopMs ?? null),
+      revision: flipped.has(change) ? turn.state.disk.revision : (known?.revision ?? 0),
+    });
+  }
+  turn.state = { ...turn.state, grants };
 }
 
 /** If shorter stops were reported after the ring began this renewal, its next renewal declares those. */
@@ -121,7 +144,7 @@ export function withdrawUnwrittenGrants(turn: Turn, failedRevision: number): voi
   const { revision } = turn.state.disk;
   const next = new Map(grants);
   for (const [ticket, grant] of unwritten)
-    next.set(ticket, { ...grant, granted: false, stopAt: null, revision });
+    next.set(ticket, { ...grant, granted: false, stopAt: null, issuedAt: undefined, revision });
   turn.state = { ...turn.state, grants: next };
   turn.isPlanStale = true;
   turn.staleDrains = 'all';

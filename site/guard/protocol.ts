@@ -1,10 +1,11 @@
 /** The messages between daemon and guard: one JSON value for each line, over the guard's socket. */
 import type { GuardWord } from '../embedded/contract.ts';
 import type { AgentFolders } from '../../core/host/agent-folders.ts';
+import type { GuardRenewal } from './step.ts';
 import { statePath } from '../../core/host/state-files.ts';
 
 /** Version of the protocol. The daemon replaces a guard with another version. */
-export const GUARD_PROTOCOL = 7;
+export const GUARD_PROTOCOL = 8;
 
 /** The process name of a guard. */
 export const GUARD_TITLE = 'geobooth-guard';
@@ -21,6 +22,8 @@ export type ToGuard =
       readonly watchdog: string | null;
     }
   | { readonly kind: 'words'; readonly words: readonly GuardWord[] }
+  /** Comes from the lease thread, over a connection of its own. */
+  | { readonly kind: 'renewals'; readonly renewals: readonly GuardRenewal[] }
   /** The guard must send `answer` at once: that shows that it does not hang. */
   | { readonly kind: 'ask' };
 

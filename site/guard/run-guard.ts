@@ -17,6 +17,7 @@ import { guardKills, type GuardKills } from './kills.ts';
 import {
   afterActing,
   afterAttendance,
+  afterRenewals,
   afterWord,
   emptyMemory,
   hasPendingStops,
@@ -170,12 +171,12 @@ async function listen(server: Server, path: string): Promise<void> {
   process.umask(umask);
 }
 
-/** Greets a new connection. It counts as a daemon once it sends its own greeting; others only check for a guard. */
+/** Greets a new connection. It counts as a daemon once it sends its own greeting; others bring renewals, or only check for a guard. */
 function greet(guard: Guard, socket: Socket): void {
   readJsonLines(socket, (value) => {
     const message = value as ToGuard;
     if (message.kind === 'hello') attend(guard, socket);
-    if (guard.daemon === socket) hear(guard, message);
+    if (guard.daemon === socket || message.kind === 'renewals') hear(guard, message);
   });
   socket.on('error', () => undefined);
   socket.on('close', () => {
@@ -225,6 +226,9 @@ function hear(guard: Guard, message: ToGuard): void {
     case 'ask':
       say(guard, { kind: 'answer' });
       return;
+    case 'renewals':
+      guard.memory = afterRenewals(guard.memory, message.renewals);
+      return look(guard);
     case 'words':
       return takeIn(guard, message.words);
   }

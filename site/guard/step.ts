@@ -4,13 +4,23 @@
  */
 import { type Instant, after, earliest } from '../../core/base/instant.ts';
 import type { GuardStop, GuardWord } from '../embedded/contract.ts';
+import { isRenewalOf } from '../embedded/newest-lease.ts';
 
 export interface GuardMemory {
   readonly pending: ReadonlyMap<string, PendingTicket>;
+  /** The newest renewal of each ticket. It can arrive before the word that it makes outdated. */
+  readonly renewals: ReadonlyMap<string, GuardRenewal>;
   /** A daemon is connected. */
   readonly isAttended: boolean;
   /** The host shuts down: without a daemon, the stops are due now, whatever is left of the lease. */
   readonly isHostStopping: boolean;
+}
+
+/** The new end of a lease, which the guard gets directly from the daemon's lease thread. */
+export interface GuardRenewal {
+  readonly ticket: string;
+  readonly stopAt?: Instant | undefined;
+  readonly issuedAt?: Instant | undefined;
 }
 
 export interface PendingTicket {
@@ -19,6 +29,8 @@ export interface PendingTicket {
   /** When the resources that may be killed are killed, in whichever phase; absent: never. */
   readonly killAt?: Instant | undefined;
   readonly isKilled?: boolean;
+  /** Absent: no lease runs, so no renewal moves these times. */
+  readonly issuedAt?: Instant | undefined;
   readonly stops: readonly (readonly GuardStop[])[];
   /**
    * `acting`: the stops run. `overdue`: they take longer than they may. `acted` and `failed` are final, until the
@@ -30,6 +42,7 @@ export interface PendingTicket {
 /** Nothing to stop, and no daemon. */
 export const emptyMemory: GuardMemory = {
   pending: new Map(),
+  renewals: new Map(),
   isAttended: false,
   isHostStopping: false,
 };
@@ -40,7 +53,10 @@ export function afterWord(memory: GuardMemory, word: GuardWord): GuardMemory {
   switch (word.kind) {
     case 'owe': {
       const known = pending.get(word.ticket);
-      const { actAt, isDraining } = word;
+      const { actAt, isDraining, killAt, issuedAt } = withRenewal(
+        word,
+        memory.renewals.get(word.ticket),
+      );
       // Another deadline means another lease. It can be earlier, if `expire` was lowered.
       const isAnother = known === undefined || actAt !== known.actAt;
       const isDone = known?.phase === 'acted' || known?.phase === 'failed';
@@ -48,7 +64,8 @@ export function afterWord(memory: GuardMemory, word: GuardWord): GuardMemory {
       pending.set(word.ticket, {
         actAt,
         isDraining,
-        ...killAfter(known, word.killAt),
+        issuedAt,
+        ...killAfter(known, killAt),
         stops: word.stops ?? known?.stops ?? [],
         phase,
       });
@@ -61,6 +78,29 @@ export function afterWord(memory: GuardMemory, word: GuardWord): GuardMemory {
       break;
   }
   return { ...memory, pending };
+}
+
+/** Moves the deadlines that have not come yet. Only the daemon's own word makes the guard wait again after it has acted. */
+export function afterRenewals(memory: GuardMemory, news: readonly GuardRenewal[]): GuardMemory {
+  const [pending, renewals] = [new Map(memory.pending), new Map(memory.renewals)];
+  for (const renewal of news) {
+    const known = pending.get(renewal.ticket);
+    renewals.set(renewal.ticket, renewal);
+    if (known === undefined || known.isKilled === true) continue;
+    const next = withRenewal(known, renewal);
+    pending.set(renewal.ticket, known.phase === 'waiting' ? next : { ...next, actAt: known.actAt });
+  }
+  return { ...memory, pending, renewals };
+}
+
+/** While the daemon stops the resources, it decides itself when the guard takes over. */
+function withRenewal<
+  Times extends Pick<PendingTicket, 'actAt' | 'isDraining' | 'killAt' | 'issuedAt'>,
+>(times: Times, renewal: GuardRenewal | undefined): Times {
+  if (renewal?.stopAt === undefined || !isRenewalOf(times, renewal)) return times;
+  const { stopAt, issuedAt } = renewal;
+  const actAt = times.isDraining ? times.actAt : stopAt;
+  return { ...times, actAt, issuedAt, ...(times.killAt === undefined ? {} : { killAt: stopAt }) };
 }
 
 const killAfter = (

@@ -4,7 +4,7 @@ import type { NodeReference } from '../../core/cluster/cib/patch-node.ts';
 import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import { offsetSAt } from '../../core/host/named-time.ts';
 import type { Moment } from '../embedded/contract.ts';
-import type { Clock, Log } from '../../core/ring/member/ports.ts';
+import type { Clock, Log, TicketCommit } from '../../core/ring/member/ports.ts';
 import { leftoverEvent } from '../../core/cluster/transition/leftovers.ts';
 import { type GuardReport, reportText } from '../guard/protocol.ts';
 import type { GuardParent } from '../guard/parent.ts';
@@ -16,6 +16,8 @@ export interface EmbeddedOptions {
   readonly agents: AgentFolders;
   readonly clock: Pick<Clock, 'now' | 'epochMs'>;
   readonly log: Log;
+  /** Gives the renewals that were sent, but have not been passed to `renew` yet. Absent: there are none. */
+  readonly takeRenewals?: () => readonly TicketCommit[];
   /** Null: no guard, so resources keep running if the daemon dies. */
   readonly guard: {
     readonly command: readonly string[];

@@ -146,7 +146,7 @@ function inspectionLoop(known: Map<string, Inspected>, ports: InspectionPorts): 
   return inspectDue;
 }
 
-/** The same for a whole cluster. Its port also announces the results of inspections. */
+/** The same for a whole cluster, which then also announces the results of inspections. */
 export function withInspector(
   cluster: OpenedCluster & { readonly report: Report },
   ports: Omit<InspectionPorts, 'onChange'>,
@@ -155,12 +155,9 @@ export function withInspector(
   return {
     ...cluster,
     report: inspectedReports(cluster.report, { ...ports, onChange: () => onChange() }),
-    port: {
-      ...cluster.port,
-      onChange: (listener) => {
-        onChange = listener;
-        cluster.port.onChange?.(listener);
-      },
+    onChange: (listener) => {
+      onChange = listener;
+      cluster.onChange?.(listener);
     },
   };
 }

@@ -11,7 +11,7 @@ import {
   readClusterReport,
   reportKeeper,
 } from '../../core/client/here/status-files.ts';
-import type { CommitOutcome } from '../../core/ring/member/ports.ts';
+import type { CommitOutcome, TicketCommit } from '../../core/ring/member/ports.ts';
 import { actionsLeft } from '../../core/cluster/transition/walk-plan.ts';
 import type { ClusterChange, SiteCluster } from '../cluster/port.ts';
 import type { ClusterSnapshot } from '../cluster/ticket-report.ts';
@@ -49,6 +49,8 @@ import { tellAlerts, type AlertTeller } from './tell-alerts.ts';
 import { faultOfWatchdog } from '../guard/watchdog-device.ts';
 
 export interface EmbeddedCluster extends SiteCluster {
+  /** Takes renewals that the guard has got already. */
+  readonly renew: (changes: readonly TicketCommit[]) => void;
   /** Forgets the failures of a resource, and probes it again. */
   cleanUp(resource: string): void;
   /** The host shuts down: stops all resources, then gives the tickets to other sites. The change `left` ends it. */
@@ -189,7 +191,7 @@ function portOf(run: Run): EmbeddedCluster {
       run.attributes.set(number, done);
       give(run, { kind: 'attribute', request: number, ...change });
     },
-    isGuarded: true,
+    renew: (changes) => renew(run, changes),
     noteSuccessors: (tickets) => give(run, { kind: 'successors', tickets }),
     onGivingUp: (listener) => {
       run.giveUps.add(listener);
@@ -231,6 +233,17 @@ function portOf(run: Run): EmbeddedCluster {
 }
 
 function give(run: Run, input: EmbeddedInput): void {
+  renew(run, []);
+  step(run, input);
+}
+
+/** Also takes the renewals that are still on their way, as this thread may have been busy for longer than a lease. */
+function renew(run: Run, arrived: readonly TicketCommit[]): void {
+  const changes = [...arrived, ...(run.options.takeRenewals?.() ?? [])];
+  if (changes.length > 0) step(run, { kind: 'renew', changes });
+}
+
+function step(run: Run, input: EmbeddedInput): void {
   if (run.isEnded) return;
   perform(run, stepEmbedded(run.state, input, momentOf(run.options)));
 }

@@ -7,11 +7,14 @@ import { wordsOf, type ToolExit } from './crm-ticket-arguments.ts';
 /** Exit code if the CIB has none of the elements that were asked for. */
 const ABSENT = 105;
 
+export const readAnswer = (text: string): Result<XmlElement, Problem> =>
+  readXml(text, 'the answer of cibadmin');
+
 /** The elements found, in the order of the CIB, as children of one element. */
 export function partsOfAnswer(exit: ToolExit): Result<XmlElement, Problem> {
   if (exit.code === ABSENT) return ok(element('xpath-query'));
   if (exit.code !== 0) return err(unreadable(wordsOf(exit)));
-  const document = readXml(exit.stdout, 'the answer of cibadmin');
+  const document = exit.document ?? readAnswer(exit.stdout);
   if (!document.ok) return err(unreadable(document.error.message));
   const answer = document.value;
   // cibadmin wraps several elements in <xpath-query>, but prints a single one without it.

@@ -14,6 +14,8 @@ export interface ToolExit {
   /** null: ended by a signal, or never started. */
   readonly code: number | null;
   readonly stdout: string;
+  /** The output of `cibadmin`, if it has been read already. */
+  readonly document?: Result<XmlElement, Problem>;
   /** Standard error, or why the tool did not run or finish; at most 2,000 characters. */
   readonly detail: string;
   readonly isTimedOut?: boolean;

@@ -22,7 +22,7 @@ export interface PacemakerWorld {
 
 export interface PacemakerDriver {
   readonly port: Required<
-    Omit<ClusterPort, 'isGuarded' | 'noteSuccessors' | 'onChange' | 'onGivingUp' | 'onStops'>
+    Omit<ClusterPort, 'renew' | 'noteSuccessors' | 'onChange' | 'onGivingUp' | 'onStops'>
   >;
   readonly takeSeat: (claim: SeatClaim, done: (taken: SeatTaken) => void) => void;
   readonly storeMemory: (text: string, done: (failure: Problem | null) => void) => void;

@@ -9,7 +9,7 @@ const GRACE_MS = 3000;
 export interface ConfiguredHandlers {
   readonly handlers: HandlerWatch;
   /** Call it with the new settings after a reload. */
-  readonly follow: (settings: DaemonSettings) => void;
+  readonly follow: (settings: Pick<DaemonSettings, 'local'>) => void;
 }
 
 export function configuredHandlers(settings: DaemonSettings): ConfiguredHandlers {

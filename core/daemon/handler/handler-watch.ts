@@ -107,6 +107,25 @@ export function handlerWatch(options: HandlerWatchOptions, keptMs = ANSWER_KEPT_
   };
 }
 
+/** What a report says about the handlers, by ticket. */
+export interface HandlerResults {
+  readonly refusals: ReadonlyMap<string, string>;
+  /** The paths of handlers whose result cannot be known. */
+  readonly unaskedHandlers: ReadonlyMap<string, string>;
+}
+
+export function handlerResults(watch: HandlerWatch, runs: readonly HandlerRun[]): HandlerResults {
+  const refusals = runs.flatMap((run) => {
+    const refusal = watch.refusal(run);
+    return refusal === null ? [] : [[run.ticket, refusal] as const];
+  });
+  const unknown = runs.filter((run) => watch.isUnknown(run));
+  return {
+    refusals: new Map(refusals),
+    unaskedHandlers: new Map(unknown.map(({ ticket, handler }) => [ticket, handler.path])),
+  };
+}
+
 /** A handler supports dry runs if its text names the variable. A folder of handlers never counts. */
 function supportsDryRuns(path: string): boolean {
   if (basename(path) === HARMLESS_HANDLER) return true;

@@ -13,7 +13,7 @@ export interface EventRecorder {
   /** Wraps a log so that its events are recorded. */
   readonly recording: (log: Log) => Log;
   /** Attributes events that are logged while `call` runs to this client. */
-  readonly during: (client: string, call: () => void) => void;
+  readonly during: (client: string | null, call: () => void) => void;
   /** Starts to write; call it after the state directory is locked. */
   readonly open: (place: HistoryPlace) => void;
   /** Records what has happened before this daemon has started, and calls back when that is on disk. */

@@ -33,6 +33,7 @@ export const isGated = (effect: MemberEffect): boolean => {
       // A revoke never waits for a disk.
       return effect.change.granted;
     case 'persist':
+    case 'renew':
     case 'stop-handler':
     case 'remember-lists':
     case 'store-attribute':

@@ -11,12 +11,12 @@ export interface Sockets {
   readonly close: () => Promise<void>;
 }
 
-/** Receives what arrives; its functions are replaced once the member runs. */
+/** Receives what arrives. */
 export interface SocketListener {
   /** `source`, `client`: address of the sender. */
-  datagram: (bytes: Uint8Array, source: string) => void;
-  request: (connection: number, bytes: Uint8Array, client: string) => void;
-  failure: (failure: Problem) => void;
+  readonly datagram: (bytes: Uint8Array, source: string) => void;
+  readonly request: (connection: number, bytes: Uint8Array, client: string) => void;
+  readonly failure: (failure: Problem) => void;
 }
 
 /** Binds both sockets; if one fails, the other is closed again. */

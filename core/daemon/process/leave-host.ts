@@ -41,11 +41,12 @@ async function leave({ cluster, member, service }: HostLeaving): Promise<void> {
 }
 
 /** Waits until another site has taken each ticket that was given away, for at most its `timeout`. */
-async function untilTaken({ tickets, setup: { self } }: Member): Promise<void> {
+async function untilTaken(member: Member): Promise<void> {
+  const { self } = member.setup;
   const begunAtMs = performance.now();
   const isOffered = ({ config, state: { holder, isSteppingDown } }: TicketSlot): boolean => {
     const isFree = holder.kind === 'member' && holder.id === self.id && holder.isReleased;
     return (isSteppingDown || isFree) && performance.now() - begunAtMs < config.timeoutMs;
   };
-  while ([...tickets.values()].some(isOffered)) await sleep(LOOK_MS);
+  while ([...member.tickets.values()].some(isOffered)) await sleep(LOOK_MS);
 }

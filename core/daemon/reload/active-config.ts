@@ -3,13 +3,13 @@ import type { Problem } from '../../base/problem.ts';
 import type { Clock, Defer, Log } from '../../ring/member/ports.ts';
 import { isKeyChanged } from './compare-settings.ts';
 import { writeFormerKey, writeKeyInUse } from './former-key.ts';
-import type { RunningMember } from '../run-member.ts';
+import type { MemberAccess } from '../member-access.ts';
 import type { DaemonSettings } from '../settings.ts';
 import { fingerprintsOf, type Fingerprints, type Undo } from './unconfirmed-file.ts';
 
 /** The daemon around the settings. */
 export interface ReloadScene {
-  readonly running: RunningMember;
+  readonly running: MemberAccess;
   readonly clock: Clock;
   /** The default is a timer that does not keep the process alive. */
   readonly defer?: Defer;

@@ -9,14 +9,14 @@ import {
   ticketDifference,
 } from '../../ring/config/difference.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
-import type { RunningMember } from '../run-member.ts';
+import type { MemberAccess } from '../member-access.ts';
 import type { DaemonSettings } from '../settings.ts';
 
 /** Reasons why the running daemon cannot take over the new settings; empty: it can. */
 export function reloadObstacles(
   before: DaemonSettings,
   next: DaemonSettings,
-  running: RunningMember,
+  running: MemberAccess,
 ): readonly Problem[] {
   const found = [
     ...localRestartReasons(before.local, next.local),
@@ -39,7 +39,7 @@ export const isSameKey = (one: AuthKey | null, other: AuthKey | null): boolean =
 export function describeReload(
   before: DaemonSettings,
   next: DaemonSettings,
-  { running, isActive }: { readonly running: RunningMember; readonly isActive: boolean },
+  { running, isActive }: { readonly running: MemberAccess; readonly isActive: boolean },
 ): ConfigReloaded {
   const { added, removed, changed } = ticketDifference(before.config, next.config);
   const isKeyNew = isKeyChanged(before, next);
@@ -69,7 +69,7 @@ const otherNodes = warning(
 );
 
 /** booth reads its key only at the start and accepts no other one. */
-const warnOfBoothMembers = ({ member }: RunningMember): Problem[] =>
+const warnOfBoothMembers = ({ member }: MemberAccess): Problem[] =>
   [...member.peers.values()]
     .filter(({ isMarked, lastReceivedEpochMs }) => !isMarked && lastReceivedEpochMs > 0)
     .map((peer) => {

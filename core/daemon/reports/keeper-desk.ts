@@ -20,13 +20,12 @@ import { countRefusal } from '../../base/count-refusals.ts';
 import type { Client } from '../../ring/member/client.ts';
 import { requesterOf } from '../../ring/member/client-rights.ts';
 import type { Log, OwnReport } from '../../ring/member/ports.ts';
-import { siteAt } from '../../ring/member/serve-extended.ts';
 import { isUnseen, ticketIn, type SiteTicketReport } from '../../ring/report/member-report.ts';
 import { recentKeeperReport } from '../../ring/report/with-keeper.ts';
 import { servesAlone } from '../../ring/ticket/sole-holding.ts';
 import { stopsAt } from '../../ring/ticket/stop-in-time.ts';
 import { NO_FLOOR } from '../../ring/wire/floor.ts';
-import { isReplicaState } from '../../ring/wire/replica-states.ts';
+import type { MemberAccess } from '../member-access.ts';
 import {
   type PeerReports,
   type PeerReportsOptions,
@@ -40,9 +39,12 @@ export interface KeeperDesk {
   readonly check: () => void;
 }
 
-type DeskWorld = Pick<PeerReportsOptions, 'member' | 'clock' | 'defer' | 'changes'> & {
+export interface DeskWorld
+  extends
+    Pick<PeerReportsOptions, 'member' | 'clock' | 'defer' | 'changes'>,
+    Pick<MemberAccess, 'note'> {
   readonly log: Log;
-};
+}
 
 /** What is kept for the keeper of one ticket. */
 interface Tray {
@@ -57,7 +59,7 @@ const KEPT_MS = 10_000;
 
 export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>): KeeperDesk {
   const { member, clock, defer, changes } = world;
-  const trays = new Map<string, Tray>();
+  const [trays, refused] = [new Map<string, Tray>(), new Map<string, number>()];
   const release = (ticket: string, tray: Tray, isDue: boolean): void => {
     const [{ waiting }, slot] = [tray, member.tickets.get(ticket)];
     if (waiting === null) return;
@@ -76,7 +78,7 @@ export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>)
     const { ticket, report, known, order } = request;
     const slot = member.tickets.get(ticket);
     if (slot === undefined || member.setup.self.role !== 'site') return done(null);
-    if (!admit(world, slot, request, client)) return done(null, true);
+    if (!admit(world, refused, request, client)) return done(null, true);
     const tray = trays.get(ticket) ?? { waiting: null };
     trays.set(ticket, tray);
     const untilMs = clock.now() + KEPT_MS;
@@ -106,8 +108,8 @@ export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>)
 
 /** Only the keeper reports, and only it waits for news: a second waiting request would end its own. */
 function admit(
-  { member, clock, log }: DeskWorld,
-  slot: TicketSlot,
+  { log, note }: DeskWorld,
+  refused: Map<string, number>,
   { ticket, report, known }: KeeperRequest,
   client: Client,
 ): boolean {
@@ -115,10 +117,10 @@ function admit(
   const { address } = requesterOf(client);
   if (client.mayActForSite) {
     if (client.key === 'ring' && !client.wantsEncrypted)
-      slot.earlierKeeper = { address, at: clock.now() };
+      note({ kind: 'earlier-keeper', ticket, address });
     return true;
   }
-  const count = countRefusal(member.refusedClients, `${address} keeper`);
+  const count = countRefusal(refused, address);
   const message = `${ticket}: refused a keeper's request from ${address}, because it lacks the key of this site (${String(count)} refused so far)`;
   if (count !== null)
     log.write({ level: 'warning', event: 'request-refused', message, fields: { address, count } });
@@ -151,19 +153,12 @@ const isWaived = (
   sole !== undefined || floor?.waivedFor === self || (lease !== null && waivedTerm === term);
 
 function keepReport(
-  { member, clock, changes }: DeskWorld,
+  { clock, changes, note }: DeskWorld,
   slot: TicketSlot,
   report: KeeperReport,
 ): void {
-  const at = clock.now();
-  const before = recentKeeperReport(slot, at);
-  slot.keeper = { report, at };
-  if (report.summary.database.role === 'primary') delete slot.waivedTerm;
-  slot.replicas.clear();
-  for (const { site, state, lagBytes } of report.replicas) {
-    const id = siteAt(member, site);
-    if (id !== undefined && isReplicaState(state)) slot.replicas.set(id, { state, lagBytes, at });
-  }
+  const before = recentKeeperReport(slot, clock.now());
+  note({ kind: 'keeper-report', ticket: slot.config.name, report });
   if (before === undefined || stableReportText(before) !== stableReportText(report)) changes.note();
 }
 

@@ -5,14 +5,14 @@ import { commit, version } from '../../base/version.ts';
 import { configFingerprint } from '../../client/here/replace-config.ts';
 import { ROOTS_HOSTS } from '../../client/known-hosts-path.ts';
 import type { Member } from '../../ring/member/model.ts';
-import type { Clock } from '../../ring/member/ports.ts';
+import type { Clock, HandlerRun } from '../../ring/member/ports.ts';
 import { handlerRun } from '../../ring/member/ticket-effects.ts';
 import { isMemberName } from '../../ring/config/member-name.ts';
 import type { LocalConfig } from '../../ring/config/model.ts';
 import type { ConfigRevision } from '../../ring/config/revision.ts';
 import { CONFIG_TEXT_MAX, type MemberReport } from '../../ring/report/member-report.ts';
 import { memberReport, type Surroundings } from '../../ring/report/own-report.ts';
-import type { HandlerWatch } from '../handler/handler-watch.ts';
+import type { HandlerResults } from '../handler/handler-watch.ts';
 import type { ConfigFiles, ConfigInForce } from '../http/config-files.ts';
 import type { OpenedCluster, DaemonSettings } from '../settings.ts';
 
@@ -25,18 +25,20 @@ export interface OwnReportOptions {
   readonly member: Member;
   readonly clock: Clock;
   readonly cluster: OpenedCluster | null;
-  readonly handlers: HandlerWatch;
+  readonly handlerResults: (runs: readonly HandlerRun[]) => HandlerResults;
   readonly config: ConfigFiles;
   /** The moves that this daemon carries out now. */
   readonly moves: () => Surroundings['moves'];
 }
+
+export const NO_HANDLERS: HandlerResults = { refusals: new Map(), unaskedHandlers: new Map() };
 
 /** The present state of this member, its cluster, its handlers and its moves. */
 export async function ownReport(
   { settings, ...of }: OwnReportOptions,
   others: readonly ConfigRevision[],
 ): Promise<MemberReport> {
-  const { member, clock, cluster, config, handlers } = of;
+  const { member, clock, cluster, config } = of;
   const tickets: Surroundings['tickets'] =
     (await cluster?.report([...member.tickets.keys()])) ?? new Map();
   const { file } = config.fingerprint();
@@ -45,18 +47,12 @@ export async function ownReport(
   const runs = (isSite ? [...member.tickets.values()] : []).flatMap(
     (slot) => handlerRun({ member, moment, slot }, null) ?? [],
   );
-  const refusals = runs.flatMap((run) => {
-    const refusal = handlers.refusal(run);
-    return refusal === null ? [] : [[run.ticket, refusal] as const];
-  });
-  const unknown = runs.filter((run) => handlers.isUnknown(run));
   const message = of.webhookTrouble();
   return memberReport(member, moment, {
     name: of.local().memberName ?? defaultName(member, settings.local, tickets),
     movesOnFailure: of.local().movesOnFailure === true,
     local: of.local(),
-    refusals: new Map(refusals),
-    unaskedHandlers: new Map(unknown.map(({ ticket, handler }) => [ticket, handler.path])),
+    ...(runs.length === 0 ? NO_HANDLERS : of.handlerResults(runs)),
     version,
     commit,
     config: { ...describeConfig(config.inForce(others), settings), file, ...trustOfRoot() },

@@ -23,7 +23,7 @@ import { KEY_REFUSED } from '../../ring/readiness/reachability.ts';
 import type { ChangeNotices } from '../change-notices.ts';
 import type { Askers } from '../history/follow-log.ts';
 import type { WitnessView } from '../witness/site-witnesses.ts';
-import type { ProbeLine } from '../network/probe-line.ts';
+import type { MemberAccess } from '../member-access.ts';
 import { paced } from './paced.ts';
 import { udpPaths, type TcpEvidence } from './udp-paths.ts';
 
@@ -52,7 +52,7 @@ export interface PeerReportsOptions {
   readonly clock: Clock;
   readonly askers: Askers;
   readonly dial: Dial;
-  readonly probes: ProbeLine;
+  readonly probes: MemberAccess['probes'];
   readonly witnesses: WitnessView;
   readonly defer: Defer;
   readonly changes: ChangeNotices;

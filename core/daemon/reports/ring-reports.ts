@@ -14,7 +14,7 @@ import type { HeardReport, ReportsDocument } from '../../ring/report/heard-repor
 import type { MemberReport } from '../../ring/report/member-report.ts';
 import { ringDocument } from '../../ring/report/ring-snapshot.ts';
 import { announcer } from './announcer.ts';
-import { keeperDesk } from './keeper-desk.ts';
+import { keeperDesk, type DeskWorld } from './keeper-desk.ts';
 import { watchMembers, type MemberWatchOptions } from './member-watch.ts';
 import { ownReports, type OwnReports, type OwnReportsOptions } from './own-reports.ts';
 import {
@@ -38,7 +38,7 @@ export interface RingReports {
 }
 
 export interface RingReportsOptions
-  extends OwnReportsOptions, MemberWatchOptions, PeerReportsOptions {
+  extends DeskWorld, OwnReportsOptions, MemberWatchOptions, PeerReportsOptions {
   /** Adds what is remembered of members that do not answer. */
   readonly withMemory: (members: readonly HeardReport[]) => readonly HeardReport[];
 }

@@ -17,7 +17,7 @@ import {
   type OtherEvidence,
   type UdpPath,
 } from '../../ring/report/udp-path.ts';
-import type { ProbeLine } from '../network/probe-line.ts';
+import type { MemberAccess } from '../member-access.ts';
 
 export interface UdpPaths {
   /** Sends a probe if one is due. */
@@ -38,7 +38,7 @@ export interface TcpEvidence extends OtherEvidence {
 
 export interface UdpPathsOptions {
   readonly member: Pick<Member, 'peers'>;
-  readonly probes: ProbeLine;
+  readonly probes: MemberAccess['probes'];
   readonly clock: Clock;
   readonly heartbeatMs: () => number;
   readonly evidenceOf: (peer: Peer) => TcpEvidence;

@@ -1,7 +1,6 @@
 /** What the HTTP routes do in the name of this site. */
 import { ok, warning } from '../../base/problem.ts';
-import { endFormerKey } from '../../ring/member/key-rotation.ts';
-import type { Member } from '../../ring/member/model.ts';
+import type { MemberAccess } from '../member-access.ts';
 import type { OwnSite } from '../http/world.ts';
 import { reachable } from '../grant/send-to-site.ts';
 import { removeFormerKey } from '../reload/former-key.ts';
@@ -16,7 +15,7 @@ const notShared = warning(
 
 export const ownSite = (
   settings: DaemonSettings,
-  member: Member,
+  { member, note }: Pick<MemberAccess, 'member' | 'note'>,
   sharing: Sharing | null,
 ): OwnSite => ({
   isPacemaker: sharing !== null,
@@ -25,7 +24,8 @@ export const ownSite = (
     return (await sharing.createSiteKey()) ? [] : [notShared];
   },
   endFormerKey: async () => {
-    if (!endFormerKey(member)) return;
+    note({ kind: 'end-former-key' });
+    if (member.formerKey !== null) return;
     await removeFormerKey(settings.stateDir);
     // Otherwise a daemon that starts on another node before the next poll would accept the key again.
     await sharing?.share();

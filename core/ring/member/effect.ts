@@ -24,6 +24,7 @@ export type MemberEffect =
       readonly sequence: number;
       readonly change: TicketCommit;
     }
+  | { readonly kind: 'renew'; readonly ticket: string; readonly change: TicketCommit }
   | { readonly kind: 'run-handler'; readonly ticket: string; readonly run: HandlerRun }
   | { readonly kind: 'stop-handler'; readonly ticket: string }
   | AnswerEffect

@@ -140,7 +140,7 @@ export interface Member {
   readonly stops: Map<string, TicketStops>;
   /** False: no cluster reports stops here, so nothing runs under any ticket. */
   hasCluster: boolean;
-  /** See `ClusterPort.isGuarded`. */
+  /** See `ClusterPort.renew`. */
   isGuarded: boolean;
   /** How long the latest writes to the journal took. */
   readonly flushesMs: number[];

@@ -45,8 +45,6 @@ export type JournalEntry = { readonly [key: string]: JsonValue };
 
 /** A site's cluster, as the ring sees it; an arbitrator has none. */
 export interface ClusterPort {
-  /** A guard stops the resources at the end of the lease, and neither a renewal nor a revoke waits for a disk. */
-  readonly isGuarded?: boolean;
   /** Reads what the cluster knows of the tickets; a ticket it does not know is absent. */
   load(
     tickets: readonly string[],
@@ -60,6 +58,12 @@ export interface ClusterPort {
     changes: readonly TicketCommit[],
     done: (outcomes: readonly CommitOutcome[]) => void,
   ): void;
+  /**
+   * Takes the new end of a lease that a commit has granted, even before that commit is answered or has arrived. Only a
+   * *guarded* cluster has this: a guard stops its resources at the end of the lease, and neither a renewal nor a revoke waits
+   * for a disk. Absent: renewals are commits.
+   */
+  renew?(change: TicketCommit): void;
   /** Told of all tickets of the ring when that has another configuration. Absent: it makes no difference. */
   follow?(tickets: readonly string[]): void;
   /** Stores (or, with null, removes) a geo attribute with the ticket. */
@@ -114,6 +118,8 @@ export interface TicketCommit {
    * longer runs (R14, R19); absent: the end of the lease.
    */
   readonly stopAt?: Instant;
+  /** When the ring has set `stopAt`. Commits and renewals can overtake each other, and the newest one counts. */
+  readonly issuedAt?: Instant;
   /**
    * Of a lease: the `longestMs` that a quorum has acknowledged with it; Infinity: it knows that the site cannot stop the
    * resources. Absent: no other site relies on the stops here.

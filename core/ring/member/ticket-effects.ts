@@ -1,7 +1,12 @@
 /** Adds names, units and the sender to the effects of a ticket, so that the daemon can carry them out. */
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { LogEvent } from '../../base/log-event.ts';
-import { type CommitEffect, OWNER_NOBODY, type TicketEffect } from '../ticket/effect.ts';
+import {
+  type CommitEffect,
+  OWNER_NOBODY,
+  type RenewEffect,
+  type TicketEffect,
+} from '../ticket/effect.ts';
 import { waitAtGate } from '../ticket/gate.ts';
 import type { Handover } from '../wire/handover.ts';
 import { validForOfMs } from '../wire/valid-for.ts';
@@ -9,7 +14,7 @@ import type { MemberEffect } from './effect.ts';
 import { withFieldsForReleases } from './handover-on-wire.ts';
 import { withRenewal } from './headroom.ts';
 import type { Member, Moment, TicketSlot } from './model.ts';
-import type { HandlerRun } from './ports.ts';
+import type { HandlerRun, TicketCommit } from './ports.ts';
 import { refuse } from './refused-packets.ts';
 
 export interface Translation {
@@ -52,7 +57,11 @@ export function translate(
       return [{ kind: 'send', ticket, to: effect.to, message: whole, isResend: effect.isResend }];
     }
     case 'commit':
-      return [commitOf(scene, effect)];
+      return [
+        { kind: 'commit', ticket, sequence: effect.sequence, change: changeOf(scene, effect) },
+      ];
+    case 'renew':
+      return [{ kind: 'renew', ticket, change: changeOf(scene, effect) }];
     case 'run-handler':
       return handlerOf(scene, effect.leaseUntil);
     case 'stop-handler':
@@ -96,7 +105,10 @@ function noteRelease(
   slot.release = { why: why.slice(0, 500), epochMs, ...lapse };
 }
 
-function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): MemberEffect {
+function changeOf(
+  { member, moment, slot }: Translation,
+  commit: CommitEffect | RenewEffect,
+): TicketCommit {
   const ticket = slot.config.name;
   const promise = commit.owner === OWNER_NOBODY ? null : slot.state.promise;
   const until = commit.leaseUntil ?? promise?.until ?? moment.now;
@@ -106,22 +118,17 @@ function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): 
     commit.stopMs === Infinity &&
     [...member.peers.values()].some((peer) => peer.ignoresDeclarations);
   return {
-    kind: 'commit',
     ticket,
-    sequence: commit.sequence,
-    change: {
-      ticket,
-      granted: commit.granted,
-      owner: commit.owner,
-      expiresEpochSecs: Math.round(expiresMs / 1000),
-      term: commit.term,
-      configName: member.setup.config.name,
-      leaseUntil: commit.leaseUntil,
-      ...(commit.killAt === undefined ? {} : { killAt: commit.killAt }),
-      ...(commit.isWithoutQuorum === true ? { isWithoutQuorum: true } : {}),
-      ...(commit.stopAt === null ? {} : { stopAt: commit.stopAt }),
-      ...(commit.stopMs === null || isPauseIgnored ? {} : { declaredStopMs: commit.stopMs }),
-    },
+    granted: commit.granted,
+    owner: commit.owner,
+    expiresEpochSecs: Math.round(expiresMs / 1000),
+    term: commit.term,
+    configName: member.setup.config.name,
+    leaseUntil: commit.leaseUntil,
+    ...(commit.killAt === undefined ? {} : { killAt: commit.killAt }),
+    ...(commit.isWithoutQuorum === true ? { isWithoutQuorum: true } : {}),
+    ...(commit.stopAt === null ? {} : { stopAt: commit.stopAt, issuedAt: moment.now }),
+    ...(commit.stopMs === null || isPauseIgnored ? {} : { declaredStopMs: commit.stopMs }),
   };
 }
 

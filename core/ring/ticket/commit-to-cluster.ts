@@ -11,7 +11,7 @@ import { isSite, nameOf, type Turn, answerWith, change, tell } from './turn.ts';
 import { OWNER_NOBODY, OWNER_UNKNOWN, type CommitEffect } from './effect.ts';
 import { type GateWait, isAtGate, passGate, waitAtGate } from './gate.ts';
 import type { CommittedInput } from './input.ts';
-import { lastServedEpochMs, mayBeGranted } from './state.ts';
+import { lastServedEpochMs, mayBeGranted, type Lease, type TicketState } from './state.ts';
 import { stopBefore, stopsAt } from './stop-in-time.ts';
 
 const RETRY_MS_MIN = 200;
@@ -47,13 +47,23 @@ export function tryCommitGrant(turn: Turn): void {
 
 /**
  * Writes the new end of the lease to the cluster after a renewal, because the cluster itself stops the
- * resources when the lease it knows expires (R14). Waits until an earlier write has ended.
+ * resources when the lease it knows expires (R14). A guarded cluster gets it at once, and another one when
+ * an earlier write has ended.
  */
 export function refreshCommit(turn: Turn): void {
   const { commit, lease } = turn.state;
-  if (commit.wanted !== 'granted' || commit.stored !== 'granted' || commit.isInFlight) return;
+  if (commit.wanted !== 'granted') return;
   if (commit.leaseUntil !== null && commit.leaseUntil === lease?.until) return;
-  startCommit(turn, 'granted', turn.context.self.id);
+  if (turn.context.isGuarded && commit.leaseUntil !== null && lease !== null) renew(turn, lease);
+  else if (commit.stored === 'granted' && !commit.isInFlight)
+    startCommit(turn, 'granted', turn.context.self.id);
+}
+
+function renew(turn: Turn, { until: leaseUntil }: Lease): void {
+  const { servedEpochMs, servesUntil } = servedTimes(turn, 'granted');
+  change(turn, { servedEpochMs, commit: { ...turn.state.commit, leaseUntil, servesUntil } });
+  const owner = turn.context.self.id;
+  turn.effects.push({ kind: 'renew', granted: true, owner, leaseUntil, ...ofGrant(turn) });
 }
 
 /** Writes to the cluster of a site without the ticket who holds it, when that has changed. */
@@ -142,11 +152,9 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
   const sequence = commit.sequence + 1;
   const isKept = commit.stored === wanted;
   const leaseUntil = wanted === 'granted' ? (lease?.until ?? null) : null;
-  const isServing = wanted === 'granted' && (lease === null || stopsAt(lease) > turn.context.now);
+  const { servedEpochMs, servesUntil } = servedTimes(turn, wanted);
   change(turn, {
-    servedEpochMs: isServing
-      ? Math.round(turn.context.epochMs)
-      : lastServedEpochMs(turn.state, turn.context),
+    servedEpochMs,
     commit: {
       ...commit,
       sequence,
@@ -158,7 +166,7 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
       retryAt: null,
       failures: commit.wanted === wanted ? commit.failures : 0,
       leaseUntil,
-      servesUntil: isServing && lease !== null ? stopsAt(lease) : undefined,
+      servesUntil,
       revokeDueAt: wanted === 'revoked' ? confirmationDue(turn) : null,
       isRevokeOverdue: wanted === 'revoked' && commit.isRevokeOverdue,
       hasStopped: wanted === 'revoked' && commit.hasStopped,
@@ -172,6 +180,17 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
     leaseUntil,
     ...(wanted === 'granted' ? ofGrant(turn) : ofRevoke(turn)),
   });
+}
+
+/** When this site has last served the ticket, and until when the cluster may do so after this commit. */
+function servedTimes(
+  { state, context }: Turn,
+  wanted: 'granted' | 'revoked',
+): Pick<TicketState, 'servedEpochMs'> & Pick<TicketState['commit'], 'servesUntil'> {
+  const servesUntil = state.lease === null ? undefined : stopsAt(state.lease);
+  return wanted === 'granted' && (servesUntil ?? Infinity) > context.now
+    ? { servedEpochMs: Math.round(context.epochMs), servesUntil }
+    : { servedEpochMs: lastServedEpochMs(state, context), servesUntil: undefined };
 }
 
 type Terms = Pick<CommitEffect, 'term' | 'stopAt' | 'stopMs' | 'killAt' | 'isWithoutQuorum'>;

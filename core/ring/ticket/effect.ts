@@ -1,7 +1,7 @@
 /**
  * What a step wants the daemon to do, in this order. An effect behind a `persist` leaves the process
- * only when that record is on disk, and is dropped if it cannot be written (R3). Three effects never
- * wait: the `commit` of a revoke, `stop-handler` and `event`.
+ * only when that record is on disk, and is dropped if it cannot be written (R3). Four effects never
+ * wait: the `commit` of a revoke, `renew`, `stop-handler` and `event`.
  */
 import type { Instant } from '../../base/instant.ts';
 import type { LogEvent } from '../../base/log-event.ts';
@@ -19,6 +19,7 @@ export type TicketEffect =
       readonly isResend: boolean;
     }
   | CommitEffect
+  | RenewEffect
   | { readonly kind: 'run-handler'; readonly leaseUntil: Instant | null }
   | { readonly kind: 'stop-handler' }
   | {
@@ -63,6 +64,11 @@ export interface CommitEffect {
   /** Of a revoke: when resources that may be killed have to be gone; absent: at once. */
   readonly killAt?: Instant;
   readonly isWithoutQuorum?: boolean;
+}
+
+/** Gives a guarded cluster the new end of a lease that the last commit has granted. It gets no answer. */
+export interface RenewEffect extends Omit<CommitEffect, 'kind' | 'sequence'> {
+  readonly kind: 'renew';
 }
 
 /** A message to be sent; sender, ticket name, unit and mark are filled in by the member. */

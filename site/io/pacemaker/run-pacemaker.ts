@@ -2,17 +2,19 @@
 import { randomUUID } from 'node:crypto';
 import { type FSWatcher, readFileSync, watch } from 'node:fs';
 import { type Problem, type Result, err, ok } from '../../../core/base/problem.ts';
+import type { XmlElement } from '../../../core/cluster/xml/element.ts';
 import { XML_MAX_CHARACTERS } from '../../../core/cluster/xml/read.ts';
 import type { OpenedCluster, Seat } from '../../../core/daemon/settings.ts';
 import { writeFileAtomic } from '../../../core/host/atomic-file.ts';
 import { errnoText } from '../../../core/host/errno.ts';
-import type { Clock, Log } from '../../../core/ring/member/ports.ts';
+import type { Clock, ClusterPort, Log } from '../../../core/ring/member/ports.ts';
 import type { ToolCall } from '../../pacemaker/contract.ts';
+import type { ToolExit } from '../../pacemaker/crm-ticket-arguments.ts';
 import { drivePacemaker, type PacemakerDriver } from '../../pacemaker/drive.ts';
 import { contradictions, shortcomings, startPacemaker } from '../../pacemaker/step.ts';
 import { type StopsWorld, watchStops } from '../../pacemaker/watch-stops.ts';
 import type { Report } from '../cluster-report.ts';
-import { startTool } from './tool.ts';
+import { startTool, type ToolRun } from './tool.ts';
 import { seatToken } from '../../pacemaker/seat.ts';
 import { statePath } from '../../../core/host/state-files.ts';
 
@@ -22,6 +24,8 @@ export interface PacemakerOptions {
   readonly log: Log;
   /** Reads the resources of tickets, to learn of their stops. */
   readonly report: Report;
+  /** Reads an answer of `cibadmin` without delaying this thread. Absent: it is read here. */
+  readonly readLargeXml?: (text: string) => Promise<Result<XmlElement, Problem>>;
   /** False: the operator has set `dead-man = off`, so the cluster does not enforce leases. */
   readonly isLeaseEnforced: boolean;
   /** The tools, found on PATH, or their paths. */
@@ -32,8 +36,9 @@ export interface PacemakerOptions {
 }
 
 export interface PacemakerCluster extends Required<
-  Pick<OpenedCluster, 'port' | 'shortcomings' | 'changedThere'>
+  Pick<OpenedCluster, 'shortcomings' | 'changedThere'>
 > {
+  readonly port: ClusterPort;
   /** Finds out whether the daemon last ran on this host (`site/pacemaker/seat.ts`). */
   readonly takeSeat: (of: SeatOptions) => Promise<Result<Seat, Problem>>;
   readonly close: () => void;
@@ -58,7 +63,8 @@ export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
           onChange();
         });
         const program = programs?.[tool] ?? tool;
-        return startTool({ program, ...call, outputCharactersMax: XML_MAX_CHARACTERS }, done);
+        const run = { program, ...call, outputCharactersMax: XML_MAX_CHARACTERS };
+        return tool === 'cibadmin' ? startCibadmin(run, options, done) : startTool(run, done);
       },
     },
     startPacemaker(options),
@@ -79,6 +85,25 @@ export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
       stops.close();
       driver.close();
     },
+  };
+}
+
+/** A few milliseconds of work. */
+const SMALL_CHARACTERS_MAX = 16 << 10;
+
+function startCibadmin(
+  run: ToolRun,
+  { readLargeXml }: PacemakerOptions,
+  done: (exit: ToolExit) => void,
+): () => void {
+  let isCancelled = false;
+  const cancel = startTool(run, (exit) => {
+    if (readLargeXml === undefined || exit.stdout.length <= SMALL_CHARACTERS_MAX) return done(exit);
+    void readLargeXml(exit.stdout).then((document) => isCancelled || done({ ...exit, document }));
+  });
+  return () => {
+    isCancelled = true;
+    cancel();
   };
 }
 

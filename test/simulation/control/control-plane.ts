@@ -59,7 +59,7 @@ export function runControlPlanes(
   ring.openControlPlane = (host, running) => {
     if (!ring.hosts.has(host.name)) return null;
     const scene = daemonScene(ring, host);
-    const { member, changes, yieldTickets, noteSuccessors } = running;
+    const { member, changes, note, yieldTickets, noteSuccessors } = running;
     const { run } = host;
     const defer: Defer = (afterMs, call) => {
       if (host.run === run)
@@ -98,6 +98,7 @@ export function runControlPlanes(
     const reports = ringReports({
       ...world,
       probes,
+      note,
       yieldTickets,
       noteSuccessors,
       onKnowledge: (knowledge) => plane.started?.onKnowledge(knowledge),

@@ -8,6 +8,7 @@ import { COMMIT_MARGIN_MS_INITIAL } from '../../../core/ring/member/commit-margi
 import { declarationOf } from '../../../core/ring/ticket/declarations.ts';
 import type {
   CommitEffect,
+  RenewEffect,
   PersistEffect,
   TicketEffect,
 } from '../../../core/ring/ticket/effect.ts';
@@ -253,7 +254,11 @@ function give(work: Work, input: TicketInput): void {
   }
   // The cluster gets only the newest commit of a step.
   const commit = effects.findLast((effect) => effect.kind === 'commit');
-  if (commit !== undefined) store(work, commit);
+  const renewal = effects.findLast((effect) => effect.kind === 'renew');
+  if (renewal !== undefined) store(work, renewal);
+  if (commit === undefined) return;
+  const { sequence, ...terms } = commit;
+  if (store(work, terms)) give(work, { kind: 'committed', sequence, failure: null });
 }
 
 function persist(work: Work, effect: PersistEffect): void {
@@ -267,9 +272,13 @@ function persist(work: Work, effect: PersistEffect): void {
   update(work, { journal: write.record, unwritten: left, isDiskStalled: false });
 }
 
-function store(work: Work, { kind: _kind, sequence, ...stored }: CommitEffect): void {
+/** False: the host has no cluster. */
+function store(
+  work: Work,
+  { kind: _kind, ...stored }: Omit<CommitEffect, 'sequence'> | RenewEffect,
+): boolean {
   const { cluster, ticket } = work.host;
-  if (cluster === null) return;
+  if (cluster === null) return false;
   work.isNews = true;
   if (stored.granted) {
     const isForced = work.grant?.isForced === true || ticket.grantRequest?.isForced === true;
@@ -278,7 +287,7 @@ function store(work: Work, { kind: _kind, sequence, ...stored }: CommitEffect): 
   if ((stored.leaseUntil ?? Infinity) > (cluster.stored.leaseUntil ?? 0))
     update(work, { startedAt: null });
   runCluster(work, { ...cluster, stored });
-  give(work, { kind: 'committed', sequence, failure: null });
+  return true;
 }
 
 function send(

@@ -40,6 +40,7 @@ export interface EmbeddedRun {
   readonly send: (input: EmbeddedInput) => void;
   /** `done` runs at the moment of the answer, before any agent that the same step starts. */
   readonly commit: (change: TicketCommit, done: (all: readonly CommitOutcome[]) => void) => void;
+  readonly renew: (change: TicketCommit) => void;
   readonly setAttribute: (change: AttributeChange, done: (failure: Problem | null) => void) => void;
   /** Calls back in a later turn of the daemon, in order. */
   readonly later: (call: () => void) => void;
@@ -102,6 +103,10 @@ export function runEmbedded(
       requests += 1;
       commits.set(requests, done);
       give({ kind: 'commit', request: requests, changes: [change] });
+    },
+    renew: (change) => {
+      guard.renew(change);
+      give({ kind: 'renew', changes: [change] });
     },
     setAttribute: (change, done) => {
       requests += 1;

@@ -8,6 +8,7 @@ import type { EmbeddedInput, GuardWord } from '../../../embedded/contract.ts';
 import {
   afterActing,
   afterAttendance,
+  afterRenewals,
   afterWord,
   emptyMemory,
   isObsolete,
@@ -16,6 +17,7 @@ import {
   takeKills,
   takeOverdue,
   type GuardMemory,
+  type GuardRenewal,
   type PendingTicket,
 } from '../../../guard/step.ts';
 import type { Due } from '../events.ts';
@@ -28,6 +30,7 @@ export interface Guard {
   /** A daemon connects, and gets the messages of the guard from now on; null: it has ended. */
   readonly attend: (say: ((input: EmbeddedInput) => void) | null) => void;
   readonly hear: (words: readonly GuardWord[]) => void;
+  readonly renew: (renewal: GuardRenewal) => void;
   readonly noteHostStopping: () => void;
   /** Acts on what is due, and plans the rest by the host's clock as it runs now. */
   readonly look: () => void;
@@ -125,6 +128,10 @@ function createWorkingGuard(host: () => ClusterHost, agents: Agents): Guard {
       look();
       const last = words.at(-1);
       if (last !== undefined) say?.({ kind: 'guard-heard', word: last.word });
+    },
+    renew: (renewal) => {
+      memory = afterRenewals(memory, [renewal]);
+      look();
     },
     noteHostStopping: () => {
       memory = { ...memory, isHostStopping: true };

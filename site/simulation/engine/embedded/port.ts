@@ -1,6 +1,7 @@
 /**
  * The port through which the ring reaches the embedded cluster. The faults `slow-commits` and `failing-commits` strike here,
- * in front of the cluster and for each ticket separately, because the ring must tolerate that of every cluster.
+ * in front of the cluster and for each ticket separately, because the ring must tolerate that of every cluster. Renewals
+ * pass them, as they pass a main thread that is busy.
  */
 import { err, ok, problem } from '../../../../core/base/problem.ts';
 import type {
@@ -8,6 +9,7 @@ import type {
   CommitOutcome,
   TicketCommit,
 } from '../../../../core/ring/member/ports.ts';
+import { isRenewalOf, renewed } from '../../../embedded/newest-lease.ts';
 import { storedTickets } from '../../../embedded/stored-tickets.ts';
 import type { Due } from '../events.ts';
 import type { ClusterDaemon, ClusterScene } from '../site-cluster.ts';
@@ -77,7 +79,17 @@ export function embeddedPort(
     onChange: (listener) => {
       run.listeners.change = listener;
     },
-    isGuarded: true,
+    renew: (change) => {
+      const { grants, cib, disk } = run.state();
+      const grant = grants.get(change.ticket);
+      // Without a grant of this daemon, the guard still has that of the last one.
+      const isInEffect =
+        grant === undefined
+          ? cib.tickets.get(change.ticket)?.isGranted === true
+          : isRenewalOf(grant, change) && grant.revision <= disk.writtenRevision;
+      if (isInEffect) scene.onStored(change);
+      run.renew(asDeclared(scene, change));
+    },
     noteSuccessors: (tickets) => run.give({ kind: 'successors', tickets }),
     onGivingUp: (listener) => {
       run.listeners.givingUp = listener;
@@ -95,13 +107,17 @@ export function embeddedPort(
   };
 }
 
+const asDeclared = ({ isInstant }: PortScene, change: TicketCommit): TicketCommit =>
+  change.declaredStopMs === 0 && isInstant() ? { ...change, declaredStopMs: INSTANT_MS } : change;
+
 function commit(
   scene: PortScene,
   run: EmbeddedRun,
   change: TicketCommit,
   done: (all: readonly CommitOutcome[]) => void,
 ): void {
-  const { health, onStored } = scene;
+  const { health } = scene;
+  const onStored = (): void => scene.onStored(renewed(run.state(), change));
   const isGranted = (ticket: string): boolean =>
     run.state().cib.tickets.get(ticket)?.isGranted === true;
   const { ticket, granted } = change;
@@ -109,12 +125,9 @@ function commit(
   if (failure === 'before') return done([{ ticket, failure: down }]);
   // A new grant takes effect when it is on disk, everything else at once.
   const isNew = granted && !isGranted(ticket);
-  if (!isNew) onStored(change);
-  const declared =
-    change.declaredStopMs === 0 && scene.isInstant() ? { declaredStopMs: INSTANT_MS } : {};
-  run.commit({ ...change, ...declared }, (outcomes) => {
-    if (isNew && isGranted(ticket) && outcomes.every((one) => one.failure === null))
-      onStored(change);
+  if (!isNew) onStored();
+  run.commit(asDeclared(scene, change), (outcomes) => {
+    if (isNew && isGranted(ticket) && outcomes.every((one) => one.failure === null)) onStored();
     run.later(() => {
       done(failure === 'after' ? [{ ticket, failure: down }] : outcomes);
     });

@@ -21,6 +21,7 @@ import { mergeLocalConfig } from '../../../../core/ring/config/local-config.ts';
 import type { RingMember } from '../../../../core/ring/config/model.ts';
 import { configFiles } from '../../../../core/daemon/http/config-files.ts';
 import { configFingerprint } from '../../../../core/client/here/replace-config.ts';
+import { NO_HANDLERS } from '../../../../core/daemon/reports/own-report.ts';
 import { runMember, type RunningMember } from '../../../../core/daemon/run-member.ts';
 import type { Moves } from '../../../../core/daemon/http/world.ts';
 import { openTcpServer } from '../../../../core/daemon/network/tcp-server.ts';
@@ -212,12 +213,8 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
     log: { write: () => undefined },
     cluster: null,
     moves: () => (moves?.underWay() ?? []).map((move) => reportedMove(move, clock.epochMs())),
-    handlers: {
-      ...idleHandlers,
-      refusal: () => null,
-      isUnknown: () => false,
-      close: () => Promise.resolve(),
-    },
+    handlerResults: () => NO_HANDLERS,
+    note: one.note,
     witnesses: { of: () => null },
     askers: { from: () => [], wantedOf: () => null, learn: () => undefined },
     config: configFiles(config, first, () => bytes),

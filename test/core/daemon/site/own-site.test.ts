@@ -4,6 +4,7 @@ import { after } from '../../../../core/base/instant.ts';
 import type { DaemonSettings } from '../../../../core/daemon/settings.ts';
 import { ownSite } from '../../../../core/daemon/site/own-site.ts';
 import type { Sharing } from '../../../../core/daemon/site/share-with-nodes.ts';
+import { takeNote, type MemberNote } from '../../../../core/ring/member/notes.ts';
 import { key, openDesk } from '../../ring/member/desk.ts';
 import { folderForThisTest } from '../../../support/test-folder.ts';
 
@@ -15,6 +16,7 @@ test('the end of the old key is shared with the other nodes before it is confirm
   const shared: unknown[] = [];
   const share = async (): Promise<void> => void shared.push(await setImmediate(member.formerKey));
   const settings = { stateDir: folder.path } as DaemonSettings;
-  await ownSite(settings, member, { share } as Sharing).endFormerKey();
+  const note = (given: MemberNote) => takeNote(member, moment().now, given);
+  await ownSite(settings, { member, note }, { share } as Sharing).endFormerKey();
   expect(shared).toEqual([null]);
 });
