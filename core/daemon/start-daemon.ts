@@ -80,7 +80,12 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   // Loaded only now, so that the member starts sooner.
   const { openControlPlane } = await import('./control-plane.ts');
   const plane = await openControlPlane({
-    ...{ settings, clock, log, reportRequests, cluster, seat },
+    settings,
+    clock,
+    log,
+    reportRequests,
+    cluster,
+    seat,
     ...eventParts(events),
     ...running,
     reloading: reloads,

@@ -5,8 +5,9 @@ import { sourceStack } from './source-stack.ts';
 if (process.listenerCount('uncaughtExceptionMonitor') === 0) {
   process.on('uncaughtExceptionMonitor', (thrown: unknown) => {
     for (const error of [thrown, thrown instanceof Error ? thrown.cause : null]) {
+      // An error of another thread has been translated there, and cannot be changed.
       if (error instanceof Error && error.stack !== undefined)
-        error.stack = sourceStack(error.stack);
+        Reflect.set(error, 'stack', sourceStack(error.stack));
     }
   });
 }

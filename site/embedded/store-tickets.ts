@@ -3,6 +3,7 @@
  * a resource (R13). A revoke takes effect at once, so that resources begin to stop; a grant only when it is on disk.
  */
 import type { Instant } from '../../core/base/instant.ts';
+import { isRenewalOf } from '../../core/base/newest-lease.ts';
 import { type Problem, err, ok, type Result } from '../../core/base/problem.ts';
 import type { TicketChange } from '../../core/cluster/cib/patch-ticket.ts';
 import {
@@ -18,8 +19,7 @@ import { alertTicket } from './alert.ts';
 import { neededMs } from './declared-stops.ts';
 import { awaitDisk } from './disk.ts';
 import { refusalWhileLeaving } from './host-shutdown.ts';
-import { isRenewalOf, renewed } from './newest-lease.ts';
-import type { Grant } from './state.ts';
+import type { EmbeddedState, Grant } from './state.ts';
 import { updateUnreliableGrants } from './unreliable-grants.ts';
 import { keepRenewals, storeTickets } from './tickets-in-cib.ts';
 import { type Turn, log } from './turn.ts';
@@ -67,6 +67,12 @@ export function renewTickets(turn: Turn, renewals: readonly TicketCommit[]): voi
     changes.map((change) => ticketChange(turn, change)),
   );
   noteGrants(turn, changes, new Set());
+}
+
+/** The change, or the renewal that has overtaken it. */
+export function renewed({ leases }: EmbeddedState, change: TicketCommit): TicketCommit {
+  const renewal = leases.get(change.ticket);
+  return renewal !== undefined && isRenewalOf(change, renewal) ? renewal : change;
 }
 
 function noteGrants(

@@ -3,8 +3,8 @@
  * itself is site/guard/run-guard.ts.
  */
 import { type Instant, after, earliest } from '../../core/base/instant.ts';
+import { isRenewalOf } from '../../core/base/newest-lease.ts';
 import type { GuardStop, GuardWord } from '../embedded/contract.ts';
-import { isRenewalOf } from '../embedded/newest-lease.ts';
 
 export interface GuardMemory {
   readonly pending: ReadonlyMap<string, PendingTicket>;

@@ -223,6 +223,8 @@ export type Fault = { readonly forMs: number } & (
   | { readonly kind: 'broken-service'; readonly host: string }
   /** The guard of an embedded site is dead, and no new one starts. Only directed plans have it. */
   | { readonly kind: 'lost-guard'; readonly host: string }
+  /** The embedded cluster takes no step, while the lease thread keeps running. */
+  | { readonly kind: 'busy-main-thread'; readonly host: string }
   /** A fault of the database at that site. The model of the database carries it out, and knows the troubles. */
   | { readonly kind: 'data'; readonly host: string; readonly trouble: string }
   /** The site's cluster is in maintenance mode: it starts and stops nothing. */

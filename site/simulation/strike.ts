@@ -109,6 +109,13 @@ function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
       return host.embedded?.breakServices() ?? (() => undefined);
     case 'lost-guard':
       return host.embedded?.loseGuard() ?? (() => undefined);
+    case 'busy-main-thread': {
+      const end = ail(host, { isMainThreadBusy: true });
+      return () => {
+        end();
+        host.embedded?.catchUp();
+      };
+    }
     case 'other-node':
       return moveDaemon(ring, host, fault.isPlanned === true);
     case 'wall-step':

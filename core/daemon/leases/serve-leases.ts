@@ -114,7 +114,10 @@ async function start(thread: Thread): ReturnType<StartCalls['startMember']> {
   };
   const report = reportOf(thread.main);
   const started = await startMember({
-    ...{ settings, memory, cluster, servesSince },
+    settings,
+    memory,
+    cluster,
+    servesSince,
     openWitness: witnesses.open,
     onInput: () => void Atomics.add(thread.version, 0, 1),
     ports: { clock, datagrams, clients, handlers: handlers.handlers, report, log, onFitness },

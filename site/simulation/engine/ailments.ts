@@ -18,6 +18,7 @@ export interface Ailment {
   readonly handlerCode?: number;
   readonly handlerMs?: number;
   readonly trouble?: ClusterTrouble;
+  readonly isMainThreadBusy?: boolean;
 }
 
 export interface AilingHost {
@@ -51,7 +52,10 @@ export function commitFailure(host: AilingHost, ticket: string): 'none' | 'befor
   return 'none';
 }
 
-export const hasAilment = (host: AilingHost, field: 'isDiskFull' | 'isDiskFailing'): boolean =>
+export const hasAilment = (
+  host: AilingHost,
+  field: 'isDiskFull' | 'isDiskFailing' | 'isMainThreadBusy',
+): boolean =>
   host.ailments.size > 0 && [...host.ailments].some((ailment) => ailment[field] === true);
 
 export const troubleOf = ({ ailments }: AilingHost): ClusterTrouble | null =>

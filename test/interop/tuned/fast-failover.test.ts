@@ -1,6 +1,7 @@
 /** The manual's page on fast failovers, with a busy database. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { PATIENCE } from '../../lab/until.ts';
+import { blockFor, BUSY_MODULE, RESTART_BLOCKABLE } from '../../support/busy-main-thread.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
@@ -97,6 +98,19 @@ describeWith(needsWithDisks, 'fast failovers and moves', () => {
     };
     expect(await noticed(stall)).toMatchObject({ errors: [], promotions: 0 });
     await hosts.say(one, 'geo resource delete side');
+  });
+
+  test('at a failover time of 2 s, the main threads are blocked for 5 s, and no connection ends', async () => {
+    await hosts.say(one, 'geo booth ticket tune db --failover 2s');
+    for (const host of hostNames) await hosts.say(host, RESTART_BLOCKABLE, BUSY_MODULE);
+    for (const blocked of [[one], hostNames]) {
+      await untilProtected(hosts, one, 2);
+      const block = () => Promise.all(blocked.map((host) => hosts.say(host, blockFor(5))));
+      const seen = await noticed(block);
+      expect(seen).toMatchObject({ errors: [], promotions: 0, hasRestarted: false });
+      expect(seen.pauseMs).toBeLessThan(1000);
+    }
+    await hosts.say(one, TUNE);
   });
 
   test('a move loses nothing, and the database does not inherit the priority of the daemon', async () => {

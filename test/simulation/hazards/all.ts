@@ -3,6 +3,7 @@ import type { Random } from '../../../core/base/random.ts';
 import { isRoutineSeed } from '../draw-routine.ts';
 import { chance, stream } from '../../../site/simulation/engine/streams.ts';
 import { backups } from './backups.ts';
+import { busyMainThreads } from './busy-main-threads.ts';
 import { failingStops } from './failing-stops.ts';
 import { firstLooks } from './first-looks.ts';
 import type { DrawnPlan, Hazard } from './hazard.ts';
@@ -37,6 +38,7 @@ export const allHazards: readonly Hazard[] = [
   moves,
   kills,
   leftovers,
+  busyMainThreads,
 ];
 
 /** The random stream of the hazard in that seed; null: the seed does not have it. */

@@ -419,9 +419,8 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/commit-to-cluster.ts',
-        find: "if (commit.wanted !== 'granted' || commit.stored !== 'granted' || commit.isInFlight) return;",
-        replace:
-          "if (commit.wanted !== 'granted' || commit.stored !== 'granted' || commit.sequence > 0) return;",
+        find: 'if (commit.leaseUntil !== null && commit.leaseUntil === lease?.until) return;',
+        replace: 'if (commit.sequence > 0) return;',
       },
     ],
     scenarios: ['dead-arbitrator'],

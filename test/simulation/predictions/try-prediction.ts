@@ -150,6 +150,8 @@ function withFailoverSites(config: ReturnType<typeof configOfPlan>, random: Rand
 const FAILING_ON: ReadonlySet<Fault['kind']> = new Set([
   ...(['weather', 'slow-disk', 'slow-commits', 'failing-commits', 'cluster-trouble'] as const),
   ...(['failing-stops', 'handler-hangs', 'slew', 'copy', 'by-hand', 'broken-service'] as const),
+  // The simulated reports do not wait for the main thread, as real ones do.
+  'busy-main-thread',
 ]);
 
 /** Packets, writes and handlers that the fault has delayed are still under way for so long after its end. */

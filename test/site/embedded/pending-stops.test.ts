@@ -353,3 +353,43 @@ describe('a lease that ends unnoticed', () => {
     expect(host.calls.slice(-2)).toEqual(['start ip', 'start httpd']);
   });
 });
+
+describe('a renewal', () => {
+  const leaseUntil = (host: Host, spanMs: number) => {
+    const stopAt = after(host.now, spanMs);
+    return { leaseUntil: stopAt, stopAt, issuedAt: host.now };
+  };
+  const renew = (host: Host, lease: ReturnType<typeof leaseUntil>) => {
+    const change = { ticket: 'T', granted: true, owner: 42, term: 3, configName: 'booth' };
+    give(host, { kind: 'renew', changes: [{ ...change, expiresEpochSecs: 0, ...lease }] });
+  };
+
+  it('keeps the resources running although the cluster takes it after the old deadline', () => {
+    const host = guarded();
+    commit(host, 'T', true, leaseUntil(host, 1000));
+    host.now = after(host.now, 5000);
+    renew(host, leaseUntil(host, 1000));
+    expect(host.calls).toEqual(['start ip', 'start httpd']);
+    pass(host, 1000);
+    expect(host.calls.slice(2)).toEqual(['stop httpd', 'stop ip']);
+  });
+
+  it('starts nothing before its grant, and then counts in place of that', () => {
+    const host = guarded();
+    const first = leaseUntil(host, 1000);
+    host.now = after(host.now, 5000);
+    renew(host, leaseUntil(host, 1000));
+    expect(host.calls).toEqual([]);
+    commit(host, 'T', true, first);
+    expect(told(host)).toEqual(['owe T in 1000: httpd,ip']);
+    expect(host.calls).toEqual(['start ip', 'start httpd']);
+  });
+
+  it('does not undo a revoke', () => {
+    const host = guarded();
+    commit(host, 'T', true, leaseUntil(host, 1000));
+    commit(host, 'T', false);
+    renew(host, leaseUntil(host, 1000));
+    expect([...host.running]).toEqual([]);
+  });
+});

@@ -6,6 +6,7 @@ import {
   type GuardMemory,
   afterActing,
   afterAttendance,
+  afterRenewals,
   afterWord,
   emptyMemory,
   isObsolete,
@@ -159,5 +160,49 @@ describe('what the guard is owed', () => {
     expect(
       isObsolete(afterActing(acting, 'T', { actedFor: instantOf(1000), isStopped: true })),
     ).toBe(true);
+  });
+});
+
+describe('a renewal from the lease thread', () => {
+  const lease = { issuedAt: instantOf(10), killAt: instantOf(1000) };
+  const renewed = (memory: GuardMemory, issuedAt: number, stopAt: number) =>
+    afterRenewals(memory, [
+      { ticket: 'T', issuedAt: instantOf(issuedAt), stopAt: instantOf(stopAt) },
+    ]);
+
+  it.each([
+    ['moves the deadline', lease, 20, 2000, { actAt: 2000, killAt: 2000 }],
+    ['can bring it forward', lease, 20, 500, { actAt: 500, killAt: 500 }],
+    ['does not count if it is older', lease, 5, 2000, { actAt: 1000, killAt: 1000 }],
+    [
+      'moves only the kill while the daemon stops',
+      { ...lease, isDraining: true },
+      20,
+      2000,
+      { actAt: 1000, killAt: 2000 },
+    ],
+    [
+      'does not count after a revoke',
+      { killAt: lease.killAt, isDraining: true },
+      20,
+      2000,
+      { actAt: 1000, killAt: 1000 },
+    ],
+  ])('%s, whether it comes before or after the word', (_, more, issuedAt, stopAt, times) => {
+    const word = owe(1000, more);
+    expect(renewed(told(word), issuedAt, stopAt).pending.get('T')).toMatchObject(times);
+    expect(afterWord(renewed(told(), issuedAt, stopAt), word).pending.get('T')).toMatchObject(
+      times,
+    );
+  });
+
+  it('does not make the guard stop the resources a second time', () => {
+    const acting = takeDue(told(owe(1000, lease)), instantOf(1000)).memory;
+    const acted = { actedFor: instantOf(1000), isStopped: true };
+    expect(dueAt(afterActing(renewed(acting, 20, 2000), 'T', acted), 3000)).toEqual([]);
+  });
+
+  it('leaves nothing to stop by itself', () => {
+    expect(hasPendingStops(renewed(told(), 20, 2000))).toBe(false);
   });
 });

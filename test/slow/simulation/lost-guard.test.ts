@@ -1,11 +1,8 @@
 /** The holder A loses its guard (R14). It ends the service only if B can take over, and the service never runs twice. */
 import { expect, test } from 'vitest';
 import type { PlanItem } from '../../../site/simulation/plan.ts';
-import { violationLine } from '../../simulation/checkers/checker.ts';
-import { liveness } from '../../simulation/checkers/liveness.ts';
-import { mutualExclusion } from '../../simulation/checkers/mutual-exclusion.ts';
-import { runPlan } from '../../simulation/run-seed.ts';
 import { grant, planOf } from '../../simulation/scenarios/plan-of.ts';
+import { serviceChanges } from './service-changes.ts';
 
 const [LOST_MS, RETURN_MS, END_MS] = [40_000, 80_000, 150_000];
 const ticket = { expireMs: 10_000, renewalMs: 5000, timeoutMs: 1000 };
@@ -20,29 +17,11 @@ const guardLostUntil = (untilMs: number): PlanItem => ({
 });
 const bIsOff: PlanItem = { atMs: 15_000, kind: 'reboot', host: 'B', forMs: RETURN_MS - 15_000 };
 
-/** Resolves with the starts and stops from the loss of the guard until the faults end. No overlap is excused. */
-async function changesAfter(items: readonly PlanItem[]) {
-  const changes: { what: string; atMs: number }[] = [];
-  const plan = planOf({ ticket, items: [grant('A'), ...items], faultsUntilMs: END_MS });
-  const { violations, excused } = await runPlan(plan, {
-    checkers: [
-      mutualExclusion,
-      liveness,
-      {
-        name: 'changes',
-        create: ({ nowMs }) => ({
-          observe: (seen) => {
-            if (seen.kind === 'resource' && nowMs() >= LOST_MS && nowMs() < END_MS - 1000)
-              changes.push({ what: `${seen.host} ${seen.state}`, atMs: nowMs() });
-          },
-        }),
-      },
-    ],
+const changesAfter = (items: readonly PlanItem[]) =>
+  serviceChanges(planOf({ ticket, items: [grant('A'), ...items], faultsUntilMs: END_MS }), {
+    fromMs: LOST_MS,
+    untilMs: END_MS - 1000,
   });
-  expect(violations.map(violationLine)).toEqual([]);
-  expect(excused).toEqual({});
-  return changes.filter(({ what }) => !what.endsWith('stopping'));
-}
 
 const handOver = [{ what: 'A stopped' }, { what: 'B running' }];
 

@@ -30,6 +30,8 @@ export interface EmbeddedCluster extends SiteCluster {
   readonly reconfigure: () => void;
   /** null: no daemon runs. */
   readonly state: () => EmbeddedState | null;
+  /** The main thread may be free again. */
+  readonly catchUp: () => void;
   readonly breakServices: Agents['breakServices'];
   readonly loseGuard: MortalGuard['lose'];
 }
@@ -64,7 +66,8 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
   const agents = createAgents({ time, settings: () => host().service, onChange, onLowered });
   const guard = createGuard(host, agents);
   const file = createCibFile(scene);
-  const machine: Machine = { time, agents, guard, write: file.write };
+  const isBusy = (): boolean => hasAilment(host(), 'isMainThreadBusy');
+  const machine: Machine = { time, agents, guard, write: file.write, isBusy };
   return {
     stored,
     resources: {
@@ -109,6 +112,7 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
       };
     },
     loseGuard: guard.lose,
+    catchUp: () => run?.later(() => undefined),
     noteDaemonEnded: () => {
       run = null;
       lastRequests.clear();

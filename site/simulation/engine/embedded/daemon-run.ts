@@ -26,6 +26,8 @@ export interface Machine {
   readonly time: TrueTime;
   readonly agents: Agents;
   readonly guard: Guard;
+  /** The main thread of the daemon does nothing at the moment. */
+  readonly isBusy: () => boolean;
   /** Writes `cib.xml`; writes end in order. */
   readonly write: (document: XmlElement, done: (failure: Problem | null) => void) => void;
 }
@@ -34,6 +36,8 @@ type AttributeChange = Omit<Extract<EmbeddedInput, { kind: 'attribute' }>, 'kind
 
 export interface EmbeddedRun {
   readonly state: () => EmbeddedState;
+  /** Runs the call at once, or when the main thread is free. Only from within the daemon's process. */
+  readonly onMainThread: (call: () => void) => void;
   /** Only from within the daemon's process. */
   readonly give: (input: EmbeddedInput) => void;
   /** From outside: the input waits while the process is stopped. */
@@ -66,13 +70,11 @@ export function runEmbedded(
   };
   let requests = 0;
   const moment = (): Moment => ({ now: clock.now(), epochMs: Math.floor(clock.epochMs()) });
+  const step = (input: EmbeddedInput): void => perform(stepEmbedded(state, input, moment()));
+  const { onMainThread, renew } = mainThread(machine, step);
   const later = (call: () => void): void =>
-    void time.after(0, () => {
-      reply(call);
-    });
-  const give = (input: EmbeddedInput): void => {
-    perform(stepEmbedded(state, input, moment()));
-  };
+    void time.after(0, () => reply(() => onMainThread(call)));
+  const give = (input: EmbeddedInput): void => onMainThread(() => step(input));
   const send = (input: EmbeddedInput): void => {
     later(() => {
       give(input);
@@ -95,6 +97,7 @@ export function runEmbedded(
   guard.attend(send);
   return {
     state: () => state,
+    onMainThread,
     give,
     send,
     later,
@@ -104,14 +107,33 @@ export function runEmbedded(
       commits.set(requests, done);
       give({ kind: 'commit', request: requests, changes: [change] });
     },
-    renew: (change) => {
-      guard.renew(change);
-      give({ kind: 'renew', changes: [change] });
-    },
+    renew,
     setAttribute: (change, done) => {
       requests += 1;
       attributes.set(requests, done);
       give({ kind: 'attribute', request: requests, ...change });
+    },
+  };
+}
+
+/** Keeps what a busy main thread has to do. The guard gets renewals at once, and the cluster before anything else. */
+function mainThread(
+  { guard, isBusy }: Machine,
+  step: (input: EmbeddedInput) => void,
+): Pick<EmbeddedRun, 'onMainThread' | 'renew'> {
+  const [renewals, waiting]: [TicketCommit[], (() => void)[]] = [[], []];
+  const onMainThread = (call: () => void): void => {
+    if (isBusy()) return void waiting.push(call);
+    if (renewals.length > 0) step({ kind: 'renew', changes: renewals.splice(0) });
+    for (const earlier of waiting.splice(0)) earlier();
+    call();
+  };
+  return {
+    onMainThread,
+    renew: (change) => {
+      guard.renew(change);
+      renewals.push(change);
+      onMainThread(() => undefined);
     },
   };
 }

@@ -1,15 +1,16 @@
 /**
  * The port through which the ring reaches the embedded cluster. The faults `slow-commits` and `failing-commits` strike here,
  * in front of the cluster and for each ticket separately, because the ring must tolerate that of every cluster. Renewals
- * pass them, as they pass a main thread that is busy.
+ * go to the guard directly.
  */
+import { isRenewalOf } from '../../../../core/base/newest-lease.ts';
 import { err, ok, problem } from '../../../../core/base/problem.ts';
 import type {
   ClusterPort,
   CommitOutcome,
   TicketCommit,
 } from '../../../../core/ring/member/ports.ts';
-import { isRenewalOf, renewed } from '../../../embedded/newest-lease.ts';
+import { renewed } from '../../../embedded/store-tickets.ts';
 import { storedTickets } from '../../../embedded/stored-tickets.ts';
 import type { Due } from '../events.ts';
 import type { ClusterDaemon, ClusterScene } from '../site-cluster.ts';
@@ -41,7 +42,7 @@ export function embeddedPort(
     lastRequests.set(
       ticket,
       time.at(atMs, () => {
-        daemon.reply(call);
+        daemon.reply(() => run.onMainThread(call));
       }),
     );
   };

@@ -70,6 +70,8 @@ export interface BenchOptions {
   readonly longestStopMs?: number;
   /** The cluster has not reported its stops yet. */
   readonly isUnread?: boolean;
+  /** False: renewals are commits, as at a Pacemaker site. */
+  readonly isGuarded?: boolean;
 }
 
 export interface Bench {
@@ -135,7 +137,7 @@ export function bench(options: BenchOptions = {}): Bench {
     ticketCount: 1,
     unfit: options.unfit ?? null,
     isYielding: false,
-    isGuarded: true,
+    isGuarded: options.isGuarded ?? true,
     stops,
   });
   const give = (input: TicketInput): readonly TicketEffect[] => {
@@ -234,6 +236,9 @@ export const sent = (effects: readonly TicketEffect[], command?: string): Outgoi
 
 export const commits = (effects: readonly TicketEffect[]): CommitEffect[] =>
   effects.flatMap((effect) => (effect.kind === 'commit' ? [effect] : []));
+
+export const renewEffects = (effects: readonly TicketEffect[]) =>
+  effects.filter((effect) => effect.kind === 'renew');
 
 export const answers = (effects: readonly TicketEffect[]): string[] =>
   effects.flatMap((effect) => (effect.kind === 'answer' ? [effect.result] : []));

@@ -16,6 +16,7 @@ import {
   type BenchOptions,
   C,
   commits,
+  renewEffects,
   confirm,
   D_MS,
   forced,
@@ -130,7 +131,7 @@ describe('a holder declares its overrun', () => {
     const on = granted({ config: unset });
     on.wait(100);
     expect(sent(on.changeStops({ longestMs: 20_000 }), 'heartbeat')).toHaveLength(1);
-    expect(commits(ackRound(on, [C]))).toMatchObject([{ granted: true, stopMs: 20_000 }]);
+    expect(renewEffects(ackRound(on, [C]))).toMatchObject([{ granted: true, stopMs: 20_000 }]);
   });
 
   test('a heartbeat that has declared less does not count for more', () => {
@@ -445,7 +446,7 @@ describe('the fencing token', () => {
     startFresh(on, durableOf(before.state()), { granted: true, owner: A.id, term: 1 });
     confirm(on);
     voteFor(on, C);
-    expect(commits(ackRound(on, [C]))).toMatchObject([{ granted: true, term: 1 }]);
+    expect(renewEffects(ackRound(on, [C]))).toMatchObject([{ granted: true, term: 1 }]);
     expect(on.state().term).toBe(2);
   });
 

@@ -4,7 +4,7 @@ import { instantOf } from '../../../../core/base/instant.ts';
 import { memberIdOf } from '../../../../core/base/address.ts';
 import type { TicketEffect } from '../../../../core/ring/ticket/effect.ts';
 import { isShownRevoked, shownHolder } from '../../../../core/ring/ticket/holders.ts';
-import { initialDurable } from '../../../../core/ring/ticket/state.ts';
+import { durableOf, initialDurable } from '../../../../core/ring/ticket/state.ts';
 import { promiseSpanMs, renewalSpanMs } from '../../../../core/ring/ticket/lease-times.ts';
 import {
   A,
@@ -15,6 +15,7 @@ import {
   answers,
   bench,
   commits,
+  renewEffects,
   confirm,
   electedOnly,
   following,
@@ -327,7 +328,7 @@ describe('R14 at its edges', () => {
   };
 
   test('R14 a renewal that came while a write was under way is written after it', () => {
-    const on = granted();
+    const on = granted({ isGuarded: false });
     renew(on);
     const { sequence } = on.state().commit;
     expect(on.state().commit.isInFlight).toBe(true);
@@ -337,8 +338,20 @@ describe('R14 at its edges', () => {
     expect(commits(on.effects())).toMatchObject([{ leaseUntil: on.state().lease?.until }]);
   });
 
+  test('R14 a guarded cluster gets each renewal at once, even while the grant is being written', () => {
+    const on = bench();
+    on.pause(100);
+    startFresh(on, durableOf(granted().state()), { granted: true, owner: A.id, term: 1 });
+    expect(on.state().commit).toMatchObject({ wanted: 'granted', isInFlight: true });
+    voteFor(on, C);
+    expect(renewEffects(ackRound(on, [C]))).toMatchObject([
+      { leaseUntil: on.state().lease?.until },
+    ]);
+    expect(commits(confirm(on))).toEqual([]);
+  });
+
   test('R14 a renewal that failed to be written is written again, without spinning', () => {
-    const on = granted();
+    const on = granted({ isGuarded: false });
     renew(on);
     confirm(on, 'the cluster is down');
     // The bench's wait fails when the machine wakes itself for ever.

@@ -11,6 +11,7 @@ import {
   bench,
   C,
   commits,
+  renewEffects,
   confirm,
   D_MS,
   granted,
@@ -355,7 +356,7 @@ test('R14 every grant commit carries the end of the lease, and each renewal move
   const on = granted();
   const first = on.state().lease?.until;
   on.wait(5001);
-  const renewed = commits(ackRound(on, [B, C]));
+  const renewed = renewEffects(ackRound(on, [B, C]));
   expect(renewed).toMatchObject([{ granted: true }]);
   expect(renewed[0]?.leaseUntil).toBe(on.state().lease?.until);
   expect(renewed[0]?.leaseUntil).toBeGreaterThan(first ?? Infinity);

@@ -242,7 +242,7 @@ class Run {
         this.durable = effect.record;
       }
       if (effect.kind === 'send') this.lookAtMessage(effect);
-      if (effect.kind === 'commit' && effect.granted && this.config.mode === 'automatic')
+      if ('granted' in effect && effect.granted && this.config.mode === 'automatic')
         expect(effect.leaseUntil, 'a grant names its end').toBeGreaterThan(this.nowMs);
     }
   }

@@ -69,9 +69,8 @@ test('before its exit the holder takes a long lease, which then shrinks with the
   const on = granted({ config });
   const isReady = () => isReadyForExit(on.state(), on.context().config, on.context().now);
   expect(sent(on.give({ kind: 'exit' }), 'heartbeat')).toMatchObject([{ validForMs: LONG_MS }]);
-  ackRound(on, [B, C]);
   expect(isReady()).toBe(false);
-  confirm(on);
+  ackRound(on, [B, C]);
   expect(isReady()).toBe(true);
   expect(renewals(on, 18).map((ms) => ms / 1000)).toEqual([
     19, 18, 17, 16, 15, 14, 13, 12, 11, 10, 9, 8, 7, 6, 5, 4, 4, 4,

@@ -1,6 +1,5 @@
 /** Decides which end of a lease counts. Renewals do not take the same way as commits, so either can arrive first. */
-import type { Instant } from '../../core/base/instant.ts';
-import type { TicketCommit } from '../../core/ring/member/ports.ts';
+import type { Instant } from './instant.ts';
 
 interface Issued {
   /** See `TicketCommit.issuedAt`. Absent: there is no lease, so nothing can be renewed. */
@@ -10,12 +9,3 @@ interface Issued {
 /** A renewal follows its grant, even at the same instant. It may end earlier than the lease before it. */
 export const isRenewalOf = (lease: Issued | undefined, renewal: Issued): boolean =>
   (renewal.issuedAt ?? -Infinity) >= (lease?.issuedAt ?? Infinity);
-
-/** The change, or the renewal that has overtaken it. */
-export function renewed(
-  { leases }: { readonly leases: ReadonlyMap<string, TicketCommit> },
-  change: TicketCommit,
-): TicketCommit {
-  const renewal = leases.get(change.ticket);
-  return renewal !== undefined && isRenewalOf(change, renewal) ? renewal : change;
-}
