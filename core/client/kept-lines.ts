@@ -10,7 +10,12 @@ const IDLE_MS = 15_000;
 const IDLE_MAX = 3;
 
 /** Only these have a single answer, and may be sent twice. */
-const REPEATABLE: ReadonlySet<string> = new Set(['report', 'report-changed', 'name-user']);
+const REPEATABLE: ReadonlySet<string> = new Set([
+  'report',
+  'report-changed',
+  'name-user',
+  'expect-move',
+]);
 
 /** The connection has ended since its last use: the member has restarted, or its release closes after each answer. */
 const isStale = ({ code }: Problem): boolean =>

@@ -34,8 +34,13 @@ export const systemTime: TimeSources = {
  */
 const STEP_MS = 100;
 
-/** Least time between two readings of the uptime, each of which costs 5 µs. */
-const UPTIME_EVERY_MS = 2;
+/**
+ * Reading the uptime costs three system calls. A suspend also moves the wall clock against CLOCK_MONOTONIC, so the uptime is read
+ * at once when that has happened, and otherwise only this often, in case the wall clock was set back by as much.
+ */
+const UPTIME_EVERY_MS = 500;
+/** The wall clock has steps of 1 ms. */
+const WALL_STEP_MS = 5;
 
 /**
  * Node's timers stop during suspend. Alarms are split into timers of at most this length, so that an alarm
@@ -90,11 +95,13 @@ function bootTime(sources: TimeSources): () => Instant {
   /** Time of suspend since boot, which CLOCK_MONOTONIC lacks; only grows. */
   let suspendedMs = Math.max(0, leastSuspendedMs());
   let monotonicMs = sources.monotonicMs();
-  let comparedAtMs = monotonicMs;
+  let compared = { atMs: monotonicMs, wallAheadMs: sources.epochMs() - monotonicMs };
   return () => {
     monotonicMs = Math.max(monotonicMs, sources.monotonicMs());
-    if (monotonicMs - comparedAtMs >= UPTIME_EVERY_MS) {
-      comparedAtMs = monotonicMs;
+    const wallAheadMs = sources.epochMs() - monotonicMs;
+    const hasWallMoved = Math.abs(wallAheadMs - compared.wallAheadMs) > WALL_STEP_MS;
+    if (hasWallMoved || monotonicMs - compared.atMs >= UPTIME_EVERY_MS) {
+      compared = { atMs: monotonicMs, wallAheadMs };
       const differenceMs = leastSuspendedMs();
       if (differenceMs > suspendedMs + STEP_MS) suspendedMs = differenceMs;
     }

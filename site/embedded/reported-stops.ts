@@ -4,13 +4,19 @@
  */
 import { type Instant, after } from '../../core/base/instant.ts';
 import { isSiteInStandby } from '../../core/cluster/cib/site-standby.ts';
+import { sceneOf } from '../../core/cluster/scheduler/host-state.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
+import {
+  gatedResources,
+  stillActive,
+} from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { actionsLeft, isDown } from '../../core/cluster/transition/walk-plan.ts';
+import { isForMove } from '../../core/ring/member/geo-attributes.ts';
 import type { TicketStops } from '../../core/ring/member/ports.ts';
 import type { StopsUnderWay } from '../../core/ring/ticket/turn.ts';
 import { limitsInForce, neededMs, stopsEndAt } from './declared-stops.ts';
 import { undrained } from './drain-reason.ts';
-import type { Draining, EmbeddedState, StopLimit } from './state.ts';
+import { type Draining, type EmbeddedState, type StopLimit, scheduleContextOf } from './state.ts';
 import { type Turn, emit } from './turn.ts';
 import { unreplicatedData } from '../../core/cluster/scheduler/ticket-loss/replication.ts';
 
@@ -55,12 +61,22 @@ export function tellStops(turn: Turn): void {
       isIdle,
       ...standby,
       ...unreplicatedData(state.cib, ticket),
+      ...(draining === undefined && hasStoppedForMove(turn, ticket) && { hasStoppedForMove: true }),
       ...(draining === undefined || leftAfterKill(draining).length === 0
         ? {}
         : { stopping: underWay(state, ticket, draining) }),
     };
     if (!isSame(reportedStops.byTicket.get(ticket), stops)) tell(turn, ticket, stops);
   }
+}
+
+/** `loss-policy=freeze` leaves a resource running in standby. The move then keeps the ticket where it is, and so must this site. */
+function hasStoppedForMove({ state, moment }: Turn, ticket: string): boolean {
+  const stored = state.cib.tickets.get(ticket);
+  if (state.isStartingUp || stored?.isGranted !== true) return false;
+  if (!stored.isStandby || !isForMove(stored.attributes)) return false;
+  const scene = sceneOf(state.cib, scheduleContextOf(state, moment.epochMs));
+  return stillActive(scene, gatedResources(state.cib, ticket)).length === 0;
 }
 
 /** The short time of a kill is declared only while a guard is there to keep it. */
@@ -123,6 +139,7 @@ const isSame = (one: TicketStops | undefined, other: TicketStops): boolean =>
   one?.longestMs === other.longestMs &&
   one.cannotStop === other.cannotStop &&
   one.isIdle === other.isIdle &&
+  one.hasStoppedForMove === other.hasStoppedForMove &&
   one.unreplicated === other.unreplicated &&
   one.isSiteInStandby === other.isSiteInStandby &&
   one.stopping?.isUnprobed === other.stopping?.isUnprobed &&

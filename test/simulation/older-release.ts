@@ -7,7 +7,7 @@ export const asReadByOlder = <T extends Pick<RingMessage, 'command' | 'leader' |
   message: T,
 ): T =>
   message.command === 'revoke'
-    ? { ...message, leader: null }
+    ? { ...message, leader: null, result: 'success' }
     : message.command === 'req-vote'
       ? { ...message, result: 'success' }
       : message;

@@ -53,6 +53,17 @@ export async function requestChangeAt(
 
 const NAME_MS = 2000;
 
+/** Tells a site of a move where the ticket goes, and who has asked for that. False: it may not have heard. */
+export async function expectMoveAt(
+  settings: ChangeSettings,
+  move: { readonly ticket: string; readonly successor: string; readonly user: string },
+  site: RingMember,
+): Promise<boolean> {
+  const request = { command: 'expect-move', from: settings.self.id, ...move } as const;
+  const ways = { dial: settings.dial, requestTimeoutMs: NAME_MS };
+  return (await requestText(request, reachable(settings, site), ways)).isDone;
+}
+
 /** For a move: makes the site stop all resources of a ticket that it holds, or start them again. */
 export function requestStandbyAt(
   settings: ChangeSettings,

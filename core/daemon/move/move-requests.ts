@@ -1,16 +1,29 @@
 /** Sends the requests of a move to a site: grant, revoke, and stopping or starting its resources. */
+import type { RingMember } from '../../ring/config/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
-import { requestChangeAt, requestStandbyAt, type ChangeSettings } from '../grant/send-to-site.ts';
+import {
+  expectMoveAt,
+  requestChangeAt,
+  requestStandbyAt,
+  type ChangeSettings,
+} from '../grant/send-to-site.ts';
 import type { MovePorts } from './move-run.ts';
 
 export const moveRequests =
   (settings: ChangeSettings, log: Log): MovePorts['ask'] =>
-  async (change, { ticket, user, successor, isUnlessRevoked }, site) => {
+  async (change, { ticket, user, successor, isUnlessRevoked, passesOn }, site) => {
     if (change === 'standby' || change === 'unstandby') {
-      const told = await requestStandbyAt(settings, { ticket, isOn: change === 'standby' }, site);
+      const isOn = change === 'standby';
+      const expectAt = (at: RingMember): Promise<boolean> =>
+        expectMoveAt(settings, { ticket, user, successor: successor.address.text }, at);
+      const isExpected = isOn && passesOn && expectAt(successor);
+      const told = await requestStandbyAt(settings, { ticket, isOn }, site);
+      // Each standby ends the last plan. If this request fails, the move asks for the revoke itself.
+      if (told.isDone && (await isExpected)) await expectAt(site);
       return { isDone: told.isDone, wasIdle: false, comment: told.comment ?? '' };
     }
-    const ofMove = change === 'grant' ? { isHandedOver: true, isUnlessRevoked } : { successor };
+    const ofMove =
+      change === 'grant' ? { isHandedOver: true, isUnlessRevoked } : { successor: successor.id };
     const wanted = { change, ticket, user, ofMove, isOnlyThere: true };
     const { outcome, comment } = await requestChangeAt(settings, wanted, site, log);
     const isDone = outcome === 'succeeded' || outcome === 'commit-pending';

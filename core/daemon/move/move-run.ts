@@ -20,7 +20,6 @@ import { isReady } from '../../ring/readiness/site-readiness.ts';
 import { quorumOf } from '../../ring/ticket/quorum.ts';
 import { driveProcedure, type RunningProcedure } from './drive-procedure.ts';
 import type { ObserveSite } from './observe-site.ts';
-import type { MemberId } from '../../base/address.ts';
 
 export interface MovePorts {
   readonly member: Member;
@@ -30,8 +29,10 @@ export interface MovePorts {
   readonly ask: (
     request: SiteRequest['change'],
     order: Pick<MoveOrder, 'ticket' | 'user'> & {
-      readonly successor: MemberId;
+      readonly successor: RingMember;
       readonly isUnlessRevoked: boolean;
+      /** Of a standby: the site shall pass the ticket on by itself. */
+      readonly passesOn: boolean;
     },
     site: RingMember,
   ) => Promise<Answer>;
@@ -68,8 +69,9 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
       // A site that has left the ring is nobody's successor, so this one keeps its claim.
       const next = memberAt(ports.member, site === 'from' ? to : from) ?? at;
       if (at === null || next === null) return null;
-      const isUnlessRevoked = run.state().handsOver;
-      return ports.ask(change, { ...first.order, successor: next.id, isUnlessRevoked }, at);
+      const { handsOver: isUnlessRevoked, passesOn, returning } = run.state();
+      const how = { isUnlessRevoked, passesOn: passesOn === true && returning === null };
+      return ports.ask(change, { ...first.order, successor: next, ...how }, at);
     },
   });
   void run.ended.then(() =>

@@ -1,4 +1,4 @@
-/** Requests the reports of the other members once a heartbeat and when they announce a change, and keeps the last one of each. */
+/** Requests the reports of the other members regularly and when they announce a change, and keeps the last one of each. */
 import type { MemberId } from '../../base/address.ts';
 import { problem, type Problem } from '../../base/problem.ts';
 import type { Dial } from '../../client/dial.ts';
@@ -16,6 +16,7 @@ import type { Member } from '../../ring/member/model.ts';
 import { hasSpoken, isGeobooth, type Peer } from '../../ring/member/peer.ts';
 import type { Clock, Defer } from '../../ring/member/ports.ts';
 import { readClock, type KnownClock } from '../../ring/view/clock-drift.ts';
+import { AT_REST_MS, isAtRest } from '../../ring/report/at-rest.ts';
 import type { HeardReport } from '../../ring/report/heard-reports.ts';
 import { contactIn, type MemberReport } from '../../ring/report/member-report.ts';
 import { newlyBlockedEnds } from '../../ring/readiness/paths.ts';
@@ -36,7 +37,7 @@ export interface PeerReports {
   readonly canReport: (peer: Peer) => boolean;
   /** The last request has not failed, or the member has shown since then that it runs. */
   readonly mayAnswer: (peer: Peer) => boolean;
-  /** It has announced a change since its last report was requested. */
+  /** It has announced a change since its last report was requested, or that report has been left at rest. */
   readonly isOutdated: (peer: Peer) => boolean;
   /** Starts the regular requests. */
   readonly start: () => void;
@@ -147,7 +148,7 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
   const dueAtMs = (peer: Peer): number => {
     const { nextAtMs, knockAtMs } = heardOf(peer.member);
     if (isWitness(peer.member)) return Infinity;
-    if (canReport(peer)) return nextAtMs;
+    if (canReport(peer)) return nextAtMs + restMs(options, peer, heardOf(peer.member));
     return hasSpoken(peer) ? Infinity : (knockAtMs ?? firstKnockAtMs);
   };
   return {
@@ -164,7 +165,7 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
       const found = why && reportedProblem(why, keepsAsking(options, peer, known));
       return { ...latestOf(known, epochMs, found), ...paths.stateOf(peer) };
     },
-    isOutdated: ({ member: of }) => announced.has(of.id) && heardOf(of).failed === null,
+    isOutdated: (peer) => isOutdated(options, peer, heardOf(peer.member), announced),
     start: () =>
       keepRenewing(options, renew, (peer) => {
         if (clock.now() >= dueAtMs(peer)) void renew(peer.member);
@@ -172,6 +173,34 @@ export function peerReports(options: PeerReportsOptions, onNews: () => void): Pe
       }),
   };
 }
+
+/** How much longer than a heartbeat the next request may wait. That needs renewals, which show that the ring works. */
+function restMs({ member, clock }: PeerReportsOptions, peer: Peer, known: Heard): number {
+  if (known.fresh === null || known.failed !== null || !isAtRest(known.fresh.report)) return 0;
+  const periodMs = heartbeatMs(member);
+  const isHeard = ({ lastReceivedEpochMs }: Peer): boolean =>
+    clock.epochMs() - lastReceivedEpochMs <= periodMs + LATE_MS;
+  // A keeper must know at once whether another site is there, and a holder whether a member is.
+  const needsOwnSign =
+    member.setup.self.role === 'site' && (peer.member.role === 'site' || isHolder(member));
+  const hasSign = needsOwnSign ? isHeard(peer) : [...member.peers.values()].some(isHeard);
+  return hasSign ? Math.max(0, AT_REST_MS - periodMs) : 0;
+}
+
+const LATE_MS = 200;
+
+const isHolder = ({ tickets }: Member): boolean =>
+  [...tickets.values()].some(({ state }) => state.lease !== null);
+
+const isOutdated = (
+  options: PeerReportsOptions,
+  peer: Peer,
+  known: Heard,
+  announced: ReadonlyMap<MemberId, unknown>,
+): boolean =>
+  known.failed === null &&
+  (announced.has(peer.member.id) ||
+    (options.clock.now() >= known.nextAtMs && restMs(options, peer, known) > 0));
 
 function latestOf(
   { fresh, wall, clock }: Heard,

@@ -8,8 +8,10 @@ import { keptFor } from '../../host/timed-cache.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import { isWitness } from '../../ring/config/witness-address.ts';
 import type { Peer } from '../../ring/member/peer.ts';
+import type { Member } from '../../ring/member/model.ts';
 import type { OwnReport } from '../../ring/member/ports.ts';
 import { doubtsIn } from '../../ring/view/explain.ts';
+import { AT_REST_MS, isAtRest, isUnsettled } from '../../ring/report/at-rest.ts';
 import type { HeardReport, ReportsDocument } from '../../ring/report/heard-reports.ts';
 import type { MemberReport } from '../../ring/report/member-report.ts';
 import { ringDocument } from '../../ring/report/ring-snapshot.ts';
@@ -99,7 +101,7 @@ export function ringReports(given: RingReportsOptions): ReportExchange {
       onNews = watchMembers(
         options,
         () => reportsWith(null),
-        async () => reportsWith(await own.recent(heartbeatMs(member) + OWN_KEPT_MS)),
+        async () => reportsWith(await watchedReport(member, own)),
         () =>
           Promise.all(
             [...member.peers.values()]
@@ -112,6 +114,12 @@ export function ringReports(given: RingReportsOptions): ReportExchange {
       isClosed = true;
     },
   };
+}
+
+/** The other members request this report as often, so it is rarely made only for this. */
+async function watchedReport(member: Member, own: OwnReports): Promise<MemberReport> {
+  const last = await own.recent(Math.max(AT_REST_MS, heartbeatMs(member)) + OWN_KEPT_MS);
+  return isAtRest(last) ? last : own.recent(heartbeatMs(member) + OWN_KEPT_MS);
 }
 
 function confirmedReports(
@@ -166,12 +174,6 @@ function reportOfWitness(
   const message = `the witness gives no vote: ${found?.message ?? ''}`;
   return err(problem(receivedCode(found?.code ?? 'report-unheard'), message));
 }
-
-const isUnsettled = ({ moves = [], tickets }: MemberReport): boolean =>
-  moves.length > 0 ||
-  tickets.some(({ resources }) =>
-    resources.some(({ state }) => state === 'starting' || state === 'stopping'),
-  );
 
 function reportsOf(
   { member, clock, witnesses }: RingReportsOptions,

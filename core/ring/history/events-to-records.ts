@@ -21,6 +21,7 @@ import {
 } from './standing.ts';
 import {
   newTicketView,
+  type Announced,
   type Ask,
   type Election,
   type Ending,
@@ -57,7 +58,9 @@ export function observe(view: TicketView, observed: Observed): Observation {
     case 'change-asked':
       return onAskedOverHttp(view, observed);
     case 'asked-for':
-      return onAnnounced(view, observed);
+      return only({ ...view, announced: announcedIn(observed) });
+    case 'move-expected':
+      return only({ ...view, mover: announcedIn(observed) });
     case 'grant-requested':
     case 'revoke-requested':
       return onRequest(view, observed);
@@ -112,21 +115,25 @@ function onAskedOverHttp(view: TicketView, observed: Observed): Observation {
     : only({ ...view, ask: null });
 }
 
-function onAnnounced(view: TicketView, { event: { fields }, client, self }: Observed): Observation {
+function announcedIn({ event: { fields }, client, self }: Observed): Announced {
   const member = textIn(fields, 'member') ?? '';
   const by = `${textIn(fields, 'user') ?? ''} over HTTP${member === self ? '' : ` at ${member}`}`;
-  return only({ ...view, announced: { by, client } });
+  return { by, client };
 }
+
+/** This daemon has restarted since the move has named its user. */
+const UNNAMED_MOVER: Announced = { by: 'move', client: null };
 
 function onRequest(before: TicketView, observed: Observed): Observation {
   const view = { ...before, announced: null };
   const { event, fields } = observed.event;
-  const waiting = waitingAsk(view);
+  const mover = fields['isPassedOn'] === true ? (view.mover ?? UNNAMED_MOVER) : null;
+  const { client } = mover ?? observed;
   const ask: Ask = {
     change: event === 'grant-requested' ? 'grant' : 'revoke',
     site: observed.self,
-    by: waiting?.by ?? askerOf(before, observed),
-    ...(observed.client === null ? {} : { address: observed.client }),
+    by: (mover ?? waitingAsk(view))?.by ?? askerOf(before, observed),
+    ...(client === null ? {} : { address: client }),
     isForced: fields['isForced'] === true,
     isBegun: true,
   };

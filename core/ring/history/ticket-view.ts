@@ -8,6 +8,8 @@ export interface TicketView {
   readonly ask: Ask | null;
   /** Another member has announced whose request it sends next; null: none has. */
   readonly announced: Announced | null;
+  /** Who is behind the last move that was announced to this site; null: none was. */
+  readonly mover: Announced | null;
   /** The last election that this member voted in. */
   readonly election: Election;
   /** Why this site is about to lose the ticket; null: it is not. */
@@ -40,7 +42,7 @@ export interface Ask {
   readonly isBegun: boolean;
 }
 
-interface Announced {
+export interface Announced {
   readonly by: string;
   /** The request comes from the same address. */
   readonly client: string | null;
@@ -50,6 +52,7 @@ export const newTicketView: TicketView = {
   standing: { kind: 'unknown' },
   ask: null,
   announced: null,
+  mover: null,
   election: { reason: 'none', candidate: null },
   ending: null,
   lastFailure: null,

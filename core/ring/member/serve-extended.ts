@@ -25,7 +25,9 @@ export function serveExtended(call: ClientCall, request: ExtendedRequest): reado
   if (slot === undefined) return refused(call);
   switch (request.command) {
     case 'move-standby':
-      return setStandby(call, request);
+      return setStandby(call, slot, request);
+    case 'expect-move':
+      return expectMove(call, request);
     case 'name-user':
       return nameUser(call, request);
     case 'unfreeze':
@@ -58,17 +60,40 @@ export const siteAt = ({ counted }: Member, text: string): MemberId | undefined 
 const addressOf = ({ setup: { config } }: Member, from: MemberId): string | undefined =>
   config.members.find(({ id }) => id === from)?.address.text;
 
+/** Either request ends the plan of an earlier move. Once the ticket has been passed on, the resources can no longer run here. */
 function setStandby(
   call: ClientCall,
+  { state }: TicketSlot,
   { from, ticket, isOn }: Request<'move-standby'>,
 ): readonly MemberEffect[] {
-  const { member, connection } = call;
+  const { member, moment, connection } = call;
   if (member.setup.self.role !== 'site') return refused(call);
+  if (state.passOn?.isDone === true) return [finalAnswer(call, headerAnswer('failed'))];
   const text = `${ticket}: ${addressOf(member, from) ?? 'a client that is not a member'} moves the ticket: its resources ${isOn ? 'must stop here' : 'may run here again'}`;
   const value = isOn ? moveStandby.begin : moveStandby.end;
   return [
+    ...(state.passOn === undefined
+      ? []
+      : stepTicket(member, moment, ticket, { kind: 'pass-on', successor: null })),
     eventEffect(ticket, 'info', 'standby-asked', text),
     { kind: 'store-attribute', ticket, connection, name: 'standby', value },
+  ];
+}
+
+function expectMove(call: ClientCall, request: Request<'expect-move'>): readonly MemberEffect[] {
+  const { member, moment } = call;
+  const { ticket, user } = request;
+  const [mover, successor] = [addressOf(member, request.from), siteAt(member, request.successor)];
+  const { self } = member.setup;
+  if (self.role !== 'site' || mover === undefined || successor === undefined) return refused(call);
+  const message = `${ticket}: ${mover} moves the ticket to ${request.successor} on behalf of ${user}`;
+  const fields = { ticket, user, member: mover, successor: request.successor };
+  return [
+    { kind: 'event', ticket, event: { level: 'info', event: 'move-expected', message, fields } },
+    ...(successor === self.id
+      ? []
+      : stepTicket(member, moment, ticket, { kind: 'pass-on', successor })),
+    finalAnswer(call, headerAnswer('success')),
   ];
 }
 

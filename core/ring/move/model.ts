@@ -100,9 +100,11 @@ export interface MoveState {
   readonly placedTerm: number | null;
   /** Whether this move has requested a revoke at the site, and whether it was confirmed. */
   readonly revokes: Readonly<Record<Side, 'none' | 'asked' | 'done'>>;
-  /** This move has put the ticket into standby at home, and not ended that yet. */
   /** The keeper at home has been expected to prepare for the move. */
   readonly isPreparing?: boolean;
+  /** Home is asked to pass the ticket on by itself when the resources have stopped. */
+  readonly passesOn?: boolean;
+  /** This move has put the ticket into standby at home, and not ended that yet. */
   readonly isInStandby: boolean;
   /** Both sites know hand-overs, so any revoke is an operator's, and ends the move (R25). */
   readonly handsOver: boolean;

@@ -8,6 +8,8 @@
  * Standby stops the resources while the site still holds the ticket, because losing a ticket may fence the host or leave
  * resources running. Where standby is not supported, the revoke comes first.
  *
+ * Home does not wait for the revoke, nor the target for the grant (`ticket/pass-on.ts`). Those requests then only confirm the result.
+ *
  * A request or its answer may be lost, and the site or this daemon may fail. So no step relies on an earlier request: it
  * checks which site holds the ticket, and asks again if needed.
  */
@@ -128,13 +130,13 @@ function check(state: MoveState, facts: MoveFacts): Decision {
   if (waits.length > 0) return isOverdue(updated, facts) ? tooLong(updated, facts) : stay(updated);
   // A long wait must not leave the move too little time once the service has stopped.
   const sinceMs = facts.nowMs;
-  const handsOver = [from, to].every(
-    (site) => site.kind === 'report' && site.ticket.handsOver === true,
-  );
+  const bothKnow = (ability: 'handsOver' | 'passesOn'): boolean =>
+    [from, to].every((site) => site.kind === 'report' && site.ticket[ability] === true);
   const begun = {
     ...updated,
     sinceMs,
-    handsOver,
+    handsOver: bothKnow('handsOver'),
+    passesOn: bothKnow('passesOn'),
     heldTerm: holder.term,
     expected: expectedAt(from, to),
   };
@@ -149,7 +151,10 @@ function stopFirst(before: MoveState, facts: MoveFacts): Decision {
   const { answer, holder, from, nowMs } = facts;
   const gone = givenByRing(before, facts);
   if (gone !== null) return gone;
-  if (holder.kind === 'nobody') return end(before, facts, 'nowhere', byOthers);
+  if (holder.kind === 'nobody')
+    return before.passesOn === true && holder.successor !== undefined
+      ? stay({ ...passedOn(before, facts), stage: { kind: 'drain', site: 'from', ranAtMs: nowMs } })
+      : end(before, facts, 'nowhere', byOthers);
   const watched = watchTarget(before, facts);
   if (watched.state.stage !== before.stage) return watched;
   if (answer?.isDone === false && before.tries >= TRIES_MAX && from.kind !== 'silent') {
@@ -167,6 +172,13 @@ function stopFirst(before: MoveState, facts: MoveFacts): Decision {
   if (isOverdue(updated, facts)) return tooLong(updated, facts);
   const isDue = !isAwaited(state, facts) && nowMs >= state.retryAtMs;
   return isDue ? ask(updated, 'standby', 'from', facts) : stay(updated);
+}
+
+/** Home has handed the ticket over by itself. People see the same steps as if the move had asked for that. */
+function passedOn(state: MoveState, facts: MoveFacts): MoveState {
+  if (state.stage.kind !== 'standby') return state;
+  const revoked = enter(setStepMessage(state, ''), { kind: 'revoke', site: 'from' }, facts);
+  return { ...revoked, asked: null, revokes: { ...state.revokes, from: 'done' } };
 }
 
 /** The service is down by now, and is back soonest if the ticket never leaves for a target that may be dead. */
@@ -204,9 +216,12 @@ function givenByRing(state: MoveState, facts: MoveFacts): Decision | null {
   const { holder } = facts;
   const { from, to } = state.order;
   if (holder.kind !== 'site' || holder.address === from) return null;
-  return holder.address === to
-    ? stay(enter(state, { kind: 'start' }, facts))
-    : end(state, facts, 'elsewhere', holder.address);
+  if (holder.address !== to) return end(state, facts, 'elsewhere', holder.address);
+  const granted =
+    state.passesOn === true
+      ? enter(passedOn(state, facts), { kind: 'grant', site: 'to' }, facts)
+      : state;
+  return stay(enter(granted, { kind: 'start' }, facts));
 }
 
 /** Waits until no resource runs at the old site, and then grants the ticket to the next one. */

@@ -81,6 +81,11 @@ export const SiteTicketReport = Type.Object({
       description: 'true: a move from this site becomes a failover if its grant does not follow',
     }),
   ),
+  passesOn: Type.Optional(
+    Type.Boolean({
+      description: 'true: the site can pass the ticket on, or take it, in one step of a move',
+    }),
+  ),
   declaresStops: Type.Optional(
     Type.Boolean({
       description:

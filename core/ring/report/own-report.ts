@@ -352,6 +352,7 @@ function handoverReport(
 ): Pick<
   SiteTicketReport,
   | 'handsOver'
+  | 'passesOn'
   | 'manualTerm'
   | 'declaresStops'
   | 'cannotStop'
@@ -371,6 +372,7 @@ function handoverReport(
   return {
     declaresStops: true,
     handsOver: true,
+    passesOn: true,
     ...(cannotStop === undefined ? {} : { cannotStop }),
     ...(startWait === null ? {} : { startWait }),
     ...(slot.release === undefined ? {} : { release: slot.release }),

@@ -45,6 +45,16 @@ export function tryCommitGrant(turn: Turn): void {
     startCommit(turn, 'granted', context.self.id);
 }
 
+/** Lets the cluster confirm a grant that it has stored already. False: this site does not hold the ticket, or is giving it away. */
+export function commitAgain(turn: Turn): boolean {
+  const { role, commit, lease, revokeRequest, isSteppingDown } = turn.state;
+  const isHeld = role === 'leader' && lease !== null && hasQuorumBehind(turn);
+  if (!isHeld || commit.stored !== 'granted' || revokeRequest !== null || isSteppingDown)
+    return false;
+  startCommit(turn, 'granted', turn.context.self.id);
+  return true;
+}
+
 /**
  * Writes the new end of the lease to the cluster after a renewal, because the cluster itself stops the
  * resources when the lease it knows expires (R14). A guarded cluster gets it at once, and another one when

@@ -113,6 +113,7 @@ function react(turn: Turn, input: TicketInput, frozen: Freeze): void {
     case 'wake':
     case 'reconfigured':
     case 'exit':
+    case 'pass-on':
     case 'ring-changed':
     case 'give-up':
     case 'handler-exited':

@@ -21,10 +21,13 @@ import { planFailover } from './election-times.ts';
 import { giveUpLeadership } from './leader-renewal.ts';
 import { leftMs, unreachableMs } from './lease-times.ts';
 import { grantManual } from './manual.ts';
+import { OWN_REQUEST, type GrantRequest } from './requests.ts';
 import type { TicketState } from './state.ts';
-import { tryCommitGrant } from './commit-to-cluster.ts';
+import { commitAgain, tryCommitGrant } from './commit-to-cluster.ts';
 import { isAtGate } from './gate.ts';
 import { isGrantOverruled } from './successor.ts';
+
+type GrantInput = Extract<TicketInput, { readonly kind: 'grant' }>;
 
 /** A grant without a quorum fails after this many times the wait that it has anyway. */
 const PATIENCE = 2;
@@ -33,11 +36,12 @@ const WITHOUT_JOURNAL = 'this member cannot write its journal';
 
 export function onGrantRequest(
   turn: Turn,
-  input: Extract<TicketInput, { readonly kind: 'grant' }>,
+  input: GrantInput,
 ): void {
   const { state, context } = turn;
   const { request, isForced } = input;
   if (!isSite(context)) return answer(turn, request, 'failed', true);
+  if (input.isUnlessRevoked === true && joinOwnGrant(turn, input)) return;
   if (!context.isJournalUsable && state.role !== 'leader') {
     refuseAloud(turn, WITHOUT_JOURNAL);
     return failGrant(turn, request);
@@ -58,44 +62,54 @@ export function onGrantRequest(
   beginGrant(turn, { ...input, isWithoutQuorum }, isOverride);
 }
 
+/** The grant of a move finds that this site has begun it by itself, or has finished it. False: neither. */
+function joinOwnGrant(turn: Turn, input: GrantInput): boolean {
+  const { grantRequest, term } = turn.state;
+  if (grantRequest?.id === OWN_REQUEST) {
+    change(turn, { grantRequest: { ...grantRequest, id: input.request } });
+    return true;
+  }
+  if (grantRequest !== null || !commitAgain(turn)) return false;
+  change(turn, { grantRequest: requestOf(turn, input, term) });
+  return true;
+}
+
+function requestOf({ context }: Turn, input: GrantInput, electedTerm: number | null): GrantRequest {
+  const { now, config } = context;
+  return {
+    id: input.request,
+    isForced: input.isForced,
+    ...(input.isWithoutQuorum === true ? { isWithoutQuorum: true } : {}),
+    ...(input.isUnlessRevoked === true ? { isUnlessRevoked: true } : {}),
+    isHandedOver: input.isHandedOver ?? false,
+    isWaitingForCommit: input.isWaitingForCommit,
+    since: now,
+    givesUpAt: after(now, PATIENCE * unreachableMs(context) + 10 * config.timeoutMs),
+    electedTerm,
+  };
+}
+
 function beginGrant(
   turn: Turn,
-  input: Extract<TicketInput, { readonly kind: 'grant' }>,
+  input: GrantInput,
   isOverride: boolean,
 ): void {
   const { state, context } = turn;
-  const {
-    request,
-    isForced,
-    isWaitingForCommit,
-    isHandedOver = false,
-    isWithoutQuorum = false,
-  } = input;
+  const { request, isForced } = input;
   // Without a quorum this site stands for election again and again: the grant takes the place of that.
   if (state.election !== null) abandonElection(turn);
-  const { now, config } = context;
+  const { config } = context;
   // The force completes a grant that waits at the gate.
   if (state.grantRequest !== null) answer(turn, state.grantRequest.id, 'pending', true);
-  const patienceMs = PATIENCE * unreachableMs(context) + 10 * config.timeoutMs;
   change(turn, {
-    grantRequest: {
-      id: request,
-      isForced,
-      ...(isWithoutQuorum ? { isWithoutQuorum } : {}),
-      ...(input.isUnlessRevoked === true ? { isUnlessRevoked: true } : {}),
-      isHandedOver,
-      isWaitingForCommit,
-      since: now,
-      givesUpAt: after(now, patienceMs),
-      electedTerm: isOverride ? state.term : null,
-    },
+    grantRequest: requestOf(turn, input, isOverride ? state.term : null),
     commit: { ...state.commit, pendingToldAt: null },
     failedElections: 0,
   });
   tell(turn, isForced ? 'warning' : 'info', {
     event: 'grant-requested',
-    message: grantText(isForced),
-    fields: { isForced },
+    message: grantText(input),
+    fields: { isForced, ...(request === OWN_REQUEST && { isPassedOn: true }) },
   });
   if (config.mode === 'automatic' || config.handler !== null) answer(turn, request, 'more', false);
   if (isOverride) tryCommitGrant(turn);
@@ -258,7 +272,12 @@ const refuseAloud = (turn: Turn, message: string): void => {
   tell(turn, 'warning', { event: 'grant-refused', message: `grant refused: ${message}` });
 };
 
-const grantText = (isForced: boolean): string =>
-  isForced
+function grantText({
+  request,
+  isForced,
+}: GrantInput): string {
+  if (request === OWN_REQUEST) return 'a move has passed the ticket on to this site';
+  return isForced
     ? 'an operator grants the ticket to this site by force, without waiting for other sites'
     : 'an operator grants the ticket to this site';
+}

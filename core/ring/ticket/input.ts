@@ -14,6 +14,8 @@ export type TicketInput =
   | { readonly kind: 'wake' }
   /** This daemon is about to exit as planned. */
   | { readonly kind: 'exit' }
+  /** A move names the site that gets the ticket when the resources have stopped; null: it no longer does. */
+  | { readonly kind: 'pass-on'; readonly successor: MemberId | null }
   | {
       readonly kind: 'grant';
       readonly request: number;

@@ -3,6 +3,9 @@ import type { MemberId } from '../../base/address.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { FloorChange } from '../wire/extended-requests.ts';
 
+/** The id of a request that a site makes itself (`pass-on.ts`). No client has it, so its answers go nowhere. */
+export const OWN_REQUEST = 0;
+
 export interface GrantRequest {
   readonly id: number;
   readonly isForced: boolean;

@@ -16,6 +16,7 @@ import { planFailover } from './election-times.ts';
 import { pauseText } from './objections.ts';
 import { commitRevoke } from './commit-to-cluster.ts';
 import { isAtGate, pausedBy } from './gate.ts';
+import { OWN_REQUEST } from './requests.ts';
 import { announce } from './revoke.ts';
 import { rankOf, successorOf } from './successor.ts';
 import type { MemberId } from '../../base/address.ts';
@@ -52,6 +53,8 @@ export function onRevokeRequest(turn: Turn, request: number): void {
 /** R25: a move asks this site to pass the ticket on. Unlike a revoke, that never prevents a failover. */
 export function onHandOverRequest(turn: Turn, request: number, successor: MemberId): void {
   const { state, context } = turn;
+  if (state.passOn?.isDone === true && state.passOn.successor === successor)
+    return joinPassOn(turn, request);
   const holder = leaderShown(turn);
   const isHeld = context.config.mode === 'manual' || state.lease !== null;
   if (state.role === 'leader' && isHeld && state.sole === undefined)
@@ -61,6 +64,16 @@ export function onHandOverRequest(turn: Turn, request: number, successor: Member
   if (state.grantRequest?.isHandedOver === true)
     dropGrant(turn, 'the move has cancelled the grant');
   answer(turn, request, isShownRevoked(state) ? 'ticket-idle' : 'failed', true);
+}
+
+/** This site has begun the hand-over by itself. Unless a revoke has replaced that, the request gets its outcome. */
+function joinPassOn(turn: Turn, request: number): void {
+  const { revokeRequest, holder } = turn.state;
+  if (revokeRequest?.id === OWN_REQUEST)
+    return change(turn, { revokeRequest: { ...revokeRequest, id: request } });
+  const isHandedOver =
+    holder.kind === 'member' && (holder.isReleased || holder.id !== turn.context.self.id);
+  answer(turn, request, isHandedOver ? 'success' : 'failed', true);
 }
 
 /** R25: no site holds the ticket, but it would fail over, so this member revokes it in the ring. */
@@ -138,7 +151,7 @@ function beginRevoke(turn: Turn, request: number, successor?: MemberId): void {
     answer(turn, request, 'failed', true);
     return;
   }
-  tellRequested(turn, successor);
+  tellRequested(turn, successor, request === OWN_REQUEST);
   if (state.grantRequest !== null) answer(turn, state.grantRequest.id, 'failed', true);
   if (state.handler !== null) turn.effects.push({ kind: 'stop-handler' });
   change(turn, {
@@ -183,7 +196,7 @@ function dropGrant(turn: Turn, why: string): void {
   planFailover(turn);
 }
 
-function tellRequested(turn: Turn, to?: MemberId): void {
+function tellRequested(turn: Turn, to?: MemberId, isPassedOn = false): void {
   const successor = to === undefined ? null : nameOf(turn.context, to);
   const message =
     successor === null
@@ -192,6 +205,6 @@ function tellRequested(turn: Turn, to?: MemberId): void {
   tell(turn, 'info', {
     event: 'revoke-requested',
     message,
-    fields: successor === null ? {} : { successor },
+    fields: successor === null ? {} : { successor, ...(isPassedOn && { isPassedOn }) },
   });
 }

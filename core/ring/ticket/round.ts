@@ -16,6 +16,7 @@ import {
   send,
 } from './turn.ts';
 import { neededStopMs } from './gate.ts';
+import { PASSED_ON } from './successor.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import type { OutgoingMessage } from './effect.ts';
@@ -146,6 +147,7 @@ function roundMessage(
         return compose(turn, {
           command,
           reason,
+          result: turn.state.passOn?.isDone === true ? PASSED_ON : 'success',
           options,
           leader: round.successor,
           term: round.term,

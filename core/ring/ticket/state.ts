@@ -144,6 +144,8 @@ export interface TicketState extends DurableTicket {
   readonly grantRequest: GrantRequest | null;
   readonly revokeRequest: RevokeRequest | null;
   readonly copyRequests: readonly CopyRequest[];
+  /** The site that gets the ticket when the resources have stopped for a move, or has got it (`pass-on.ts`). */
+  readonly passOn?: { readonly successor: MemberId; readonly isDone: boolean } | undefined;
   /** Elections lost or postponed in a row; the wait before the next one grows with them. */
   readonly failedElections: number;
   /** This holder is giving the ticket away, and waits until its cluster has stored the revoke. */

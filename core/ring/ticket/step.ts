@@ -27,6 +27,7 @@ import { assertSound } from './invariants.ts';
 import { learnHolder } from './learn-holder.ts';
 import { heedAutomaticHolder, objectToElection, onManualClaim } from './manual.ts';
 import { onOutdated } from './missed-revoke.ts';
+import { passOnIfStopped, planPassOn, takeOverIfPassedOn } from './pass-on.ts';
 import { finishRevoke, onRevokeAck, onRevoked } from './revoke.ts';
 import { start } from './start-up.ts';
 import { withoutLead } from './store-ahead.ts';
@@ -86,6 +87,7 @@ function run(state: TicketState, input: TicketInput, context: TicketContext): Tu
   react(turn, input);
   runDue(turn);
   keepServing(turn);
+  passOnIfStopped(turn);
   settleCopyRequests(turn);
   declare(turn);
   tellChange(turn, state);
@@ -109,6 +111,8 @@ function react(turn: Turn, input: TicketInput): void {
       return;
     case 'exit':
       return prepareExit(turn);
+    case 'pass-on':
+      return planPassOn(turn, input.successor);
     case 'reconfigured':
       return renewUnderNewValues(turn);
     case 'ring-changed':
@@ -192,8 +196,11 @@ function dispatch(turn: Turn, message: PeerMessage): void {
         : onLeaderMessage(turn, message);
     case 'ack':
       return message.request === 'revoke' ? onRevokeAck(turn, message) : onAck(turn, message);
-    case 'revoke':
-      return onRevoked(turn, message);
+    case 'revoke': {
+      const before = turn.state;
+      onRevoked(turn, message);
+      return takeOverIfPassedOn(turn, message, before);
+    }
     case 'rejected':
       return onRejected(turn, message);
     default:

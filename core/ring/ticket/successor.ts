@@ -24,6 +24,9 @@ export const rankOf = (holder: Exclude<Holder, { kind: 'unknown' }>): number =>
 /** The `result` of a vote request for the grant of a move, which must not undo an operator's revoke. */
 export const UNLESS_REVOKED = 'pending';
 
+/** The `result` of a REVOKE whose successor shall stand for election at once (`pass-on.ts`). */
+export const PASSED_ON = 'pending';
+
 /** The grant under way belongs to a move, and an operator has revoked the ticket since the hand-over. */
 export const isGrantOverruled = ({ grantRequest, holder, role }: TicketState): boolean =>
   grantRequest?.isUnlessRevoked === true && holder.kind === 'nobody' && role !== 'leader';

@@ -181,6 +181,8 @@ export interface TicketStops {
   readonly isSiteInStandby?: boolean;
   /** Why the data does not reach this site while another one holds the ticket; absent: no reason is known. */
   readonly unreplicated?: string;
+  /** The ticket is in standby for a move, and all its resources have stopped. Absent also if the cluster does not announce that. */
+  readonly hasStoppedForMove?: boolean;
   /** Present while resources still run although the site has lost the ticket. */
   readonly stopping?: StopsUnderWay;
 }

@@ -23,6 +23,8 @@ export type RequestContent =
   | { readonly command: 'move-standby'; readonly isOn: boolean }
   /** Names the user behind the sender's next grant or revoke, because those requests have no field for a name. */
   | { readonly command: 'name-user'; readonly user: string }
+  /** Tells both sites of a move its target and its user. The holder then passes the ticket on by itself (R25). */
+  | { readonly command: 'expect-move'; readonly successor: string; readonly user: string }
   | { readonly command: 'unfreeze' }
   /** That member follows a change of the members, or is permanently gone (R18). */
   | { readonly command: 'confirm-member'; readonly address: string; readonly reason: string }
@@ -46,12 +48,13 @@ export interface AttributeFields {
   readonly value: string;
 }
 
-/** No geo attribute may have a colon in its name, so a release before 0.1.0-third refuses the last three. */
+/** No geo attribute may have a colon in its name, so a release before 0.1.0-third refuses those that have one. */
 const NAMES = {
   'move-standby': 'standby',
   'name-user': 'geobooth-asked-for',
   unfreeze: 'geobooth-unfreeze',
   'confirm-member': 'geobooth-confirm-member',
+  'expect-move': 'geobooth:move',
   'read-copies': 'geobooth:copies',
   'change-copy': 'geobooth:copy',
   'report-replica': 'geobooth:replica',
@@ -81,6 +84,8 @@ function wordsOf(content: RequestContent): readonly (string | number | null)[] {
       return [content.isOn ? moveStandby.begin : moveStandby.end];
     case 'name-user':
       return [content.user];
+    case 'expect-move':
+      return [content.successor, content.user];
     case 'unfreeze':
       return ['yes'];
     case 'confirm-member':
@@ -112,6 +117,10 @@ export function fromAttribute({
     }
     case NAMES['name-user']:
       return isUserName(value) ? { command: 'name-user', user: value } : null;
+    case NAMES['expect-move']: {
+      const [, successor = '', user = ''] = /^(\S+) (.*)$/.exec(value) ?? [];
+      return isUserName(user) ? { command: 'expect-move', successor, user } : null;
+    }
     case NAMES.unfreeze:
       return { command: 'unfreeze' };
     case NAMES['confirm-member']: {

@@ -1,8 +1,11 @@
 /**
  * R17: a request is executed once and lives until its outcome, whether or not its client still
  * listens. A site stands for election on an operator's behalf only while an operator's grant is open
- * there, and revokes in the ring only while a revoke is, or a grant that it calls off.
+ * there, and revokes in the ring only while a revoke is, or a grant that it calls off. A move that
+ * has told a site to expect it stands for one such request (R25).
  */
+import type { LogEvent } from '../../../core/ring/member/ports.ts';
+import { OWN_REQUEST } from '../../../core/ring/ticket/requests.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Asked } from '../../../site/simulation/observation.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
@@ -23,6 +26,7 @@ export const executedOnce: CheckerKind = {
     const open = new Map<string, Map<number, Open>>();
     /** What each site has stood for, or revoked, in which term and which round: repeats are no second time. */
     const done = new Set<string>();
+    const expectingMove = new Set<string>();
     const openAt = (host: string, ticket: string): Map<number, Open> => {
       const key = `${host} ${ticket}`;
       const found = open.get(key) ?? new Map<number, Open>();
@@ -39,6 +43,16 @@ export const executedOnce: CheckerKind = {
       const isRepeat = keys.some((one) => done.has(one));
       for (const one of keys) done.add(one);
       return !isRepeat;
+    };
+    const onLogged = (host: string, { event, fields }: LogEvent): void => {
+      const ticket = String(fields['ticket']);
+      if (event === 'move-expected') expectingMove.add(`${host} ${ticket}`);
+      if (fields['isPassedOn'] !== true) return;
+      const verb = event === 'grant-requested' ? 'grant' : 'revoke';
+      if (verb === 'revoke' && !expectingMove.delete(`${host} ${ticket}`))
+        report(`${host} passes ${ticket} on, although no move has asked for that`);
+      const untilMs = nowMs() + (patienceMs.get(ticket) ?? 0);
+      openAt(host, ticket).set(OWN_REQUEST, { verb, untilMs });
     };
     const onSent = (host: string, message: RingMessage): void => {
       const { command, ticket, term, reason } = message;
@@ -79,6 +93,9 @@ export const executedOnce: CheckerKind = {
             break;
           case 'answered':
             if (seen.isFinal) onEnd(seen, seen.result === 'pending');
+            break;
+          case 'logged':
+            onLogged(seen.host, seen.event);
             break;
           case 'process':
             if (seen.what === 'ended') forget(seen.host);

@@ -125,6 +125,8 @@ export function stopsOf(cluster: Cluster, now: Instant): TicketStops {
   const calm: TicketStops = {
     longestMs: wanted.stopMs,
     isIdle: false,
+    // Untrue while the service runs, because no rule of safety may depend on it.
+    hasStoppedForMove: true,
     ...(wanted.isInMaintenance ? { cannotStop: 'maintenance mode' } : {}),
   };
   if (service === 'stopped' || isGranted(cluster, now)) return calm;

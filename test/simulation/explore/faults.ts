@@ -31,6 +31,7 @@ export type FaultKind =
   | 'force'
   | 'revoke'
   | 'move'
+  | 'pass-on'
   | 'abandon'
   | 'older'
   | 'members'
@@ -164,25 +165,28 @@ function requestsOf(site: Site): readonly Fault[] {
     kind: 'request',
     input: { kind: 'revoke', request: 5, successor },
   });
+  const passOn = keyedEvent({ kind: 'request', input: { kind: 'pass-on', successor } });
   const request = (kind: FaultKind, text: string, event: typeof GRANT): Fault => ({
     kind,
     text,
     isPossible,
     strike: (world) => give(world, site, event),
   });
+  const move = (kind: FaultKind, how: string, event: typeof GRANT): Fault => ({
+    kind,
+    text: `move from ${site} to ${otherSite(site)}${how}`,
+    isPossible: (world) => isPossible(world) && world.hosts[site].host.ticket.lease !== null,
+    strike: (world) => {
+      world.movingTo = otherSite(site);
+      give(world, site, event);
+    },
+  });
   return [
     request('grant', `grant at ${site}`, GRANT),
     request('force', `forced grant at ${site}`, FORCE),
     request('revoke', `revoke at ${site}`, REVOKE),
-    {
-      kind: 'move',
-      text: `move from ${site} to ${otherSite(site)}`,
-      isPossible: (world) => isPossible(world) && world.hosts[site].host.ticket.lease !== null,
-      strike: (world) => {
-        world.movingTo = otherSite(site);
-        give(world, site, handOver);
-      },
-    },
+    move('move', '', handOver),
+    move('pass-on', ' in one step', passOn),
   ];
 }
 

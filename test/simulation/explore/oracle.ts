@@ -141,7 +141,7 @@ export function judge({ hosts, ledger, suspended }: Scene): Verdict | null {
 export const isDown = ({ hosts }: Scene): boolean =>
   SITES.every((site) => hosts[site].host.cluster?.service !== 'running');
 
-const WITHOUT_OPERATOR = ['move', 'abandon', 'cut', 'drop', 'restart', 'reboot'];
+const WITHOUT_OPERATOR = ['move', 'pass-on', 'abandon', 'cut', 'drop', 'restart', 'reboot'];
 
 /** R25: these faults alone neither keep the service down nor undo a revoke. null: all is well. */
 export function judgeIntent(

@@ -57,7 +57,6 @@ export const grantEvent = (how: 'plain' | 'forced' | 'handed-over'): KeyedEvent 
 /** Long enough for the first start to leave no trace. */
 const WARM_UP_MS = 60_000;
 
-/** A new ring, in which A has held the ticket for a while. */
 export function firstWorld(transitions: Transitions): World {
   const hostOf = (name: Name): KeyedHost => keyedHost(newHost(name));
   const world: World = {

@@ -1,0 +1,62 @@
+/**
+ * The holder passes the ticket on as soon as the resources have stopped for a move, and its successor stands for election as soon as
+ * it hears of that (R25). Both do what the requests of the move would make them do a little later, so no rule of safety depends on this.
+ * Those requests still follow, and only confirm the result.
+ */
+import type { MemberId } from '../../base/address.ts';
+import { onGrantRequest } from './grant.ts';
+import type { PeerMessage } from './input.ts';
+import { sendHeartbeat } from './leader-renewal.ts';
+import { OWN_REQUEST } from './requests.ts';
+import { onHandOverRequest } from './revoke-requests.ts';
+import type { TicketState } from './state.ts';
+import { PASSED_ON, successorIn, successorOf } from './successor.ts';
+import { change, isWholeRingMarked, type Turn } from './turn.ts';
+
+/** The service is back soonest if the ticket never leaves for a dead site, so the successor must have answered this recently. */
+const ANSWERED_MS = 1000;
+
+/** A move names the successor, or with null takes that back. It is too late for both once the ticket has been passed on. */
+export function planPassOn(turn: Turn, successor: MemberId | null): void {
+  if (turn.state.passOn?.isDone === true) return;
+  change(turn, { passOn: successor === null ? undefined : { successor, isDone: false } });
+}
+
+const isFreeHolder = ({ role, lease, revokeRequest, isSteppingDown, sole }: TicketState): boolean =>
+  role === 'leader' &&
+  lease !== null &&
+  revokeRequest === null &&
+  !isSteppingDown &&
+  sole === undefined;
+
+/** Runs at the end of each step. */
+export function passOnIfStopped(turn: Turn): void {
+  const { state, context } = turn;
+  const { passOn, round } = state;
+  if (passOn === undefined) return;
+  // A plan ends with the holding, and the memory of its result with the next one.
+  if (passOn.isDone === isFreeHolder(state)) return change(turn, { passOn: undefined });
+  if (passOn.isDone || context.stops?.hasStoppedForMove !== true) return;
+  if (!isWholeRingMarked(context) || !context.isJournalUsable) return;
+  if (round?.command !== 'heartbeat' || context.now - round.sentAt > ANSWERED_MS)
+    return sendHeartbeat(turn);
+  if (!round.acked.includes(passOn.successor)) return;
+  onHandOverRequest(turn, OWN_REQUEST, passOn.successor);
+  change(turn, { passOn: { ...passOn, isDone: true } });
+}
+
+/** Call it after a REVOKE has been handled. `before`: the state until then, because a repeated message must start nothing. */
+export function takeOverIfPassedOn(turn: Turn, message: PeerMessage, before: TicketState): void {
+  const { state, context } = turn;
+  const isForThisSite = message.result === PASSED_ON && successorIn(message) === context.self.id;
+  const isNews = state.holder !== before.holder && successorOf(state.holder) === context.self.id;
+  if (!isForThisSite || !isNews || state.grantRequest !== null) return;
+  onGrantRequest(turn, {
+    kind: 'grant',
+    request: OWN_REQUEST,
+    isForced: false,
+    isWaitingForCommit: true,
+    isHandedOver: true,
+    isUnlessRevoked: true,
+  });
+}
