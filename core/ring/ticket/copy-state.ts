@@ -1,7 +1,10 @@
 import type { TicketState } from './state.ts';
 
+/** An optional field that the copy forgot would be lost at the next change. */
+type EveryField = { readonly [Name in keyof Required<TicketState>]: TicketState[Name] };
+
 /** Field by field: with so many of them, `{ ...state }` was the largest source of garbage in a renewal. */
-export const copyState = (state: TicketState): TicketState => ({
+export const copyState = (state: TicketState): EveryField => ({
   term: state.term,
   vote: state.vote,
   holder: state.holder,
@@ -34,6 +37,7 @@ export const copyState = (state: TicketState): TicketState => ({
   grantRequest: state.grantRequest,
   revokeRequest: state.revokeRequest,
   copyRequests: state.copyRequests,
+  passOn: state.passOn,
   failedElections: state.failedElections,
   isSteppingDown: state.isSteppingDown,
   lostLease: state.lostLease,

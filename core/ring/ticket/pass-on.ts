@@ -4,9 +4,9 @@
  * Those requests still follow, and only confirm the result.
  */
 import type { MemberId } from '../../base/address.ts';
+import { after, earlier, later } from '../../base/instant.ts';
 import { onGrantRequest } from './grant.ts';
 import type { PeerMessage } from './input.ts';
-import { sendHeartbeat } from './leader-renewal.ts';
 import { OWN_REQUEST } from './requests.ts';
 import { onHandOverRequest } from './revoke-requests.ts';
 import type { TicketState } from './state.ts';
@@ -36,13 +36,15 @@ export function passOnIfStopped(turn: Turn): void {
   if (passOn === undefined) return;
   // A plan ends with the holding, and the memory of its result with the next one.
   if (passOn.isDone === isFreeHolder(state)) return change(turn, { passOn: undefined });
-  if (passOn.isDone || context.stops?.hasStoppedForMove !== true) return;
-  if (!isWholeRingMarked(context) || !context.isJournalUsable) return;
-  if (round?.command !== 'heartbeat' || context.now - round.sentAt > ANSWERED_MS)
-    return sendHeartbeat(turn);
-  if (!round.acked.includes(passOn.successor)) return;
-  onHandOverRequest(turn, OWN_REQUEST, passOn.successor);
-  change(turn, { passOn: { ...passOn, isDone: true } });
+  if (passOn.isDone || !isWholeRingMarked(context) || round?.command !== 'heartbeat') return;
+  const hasAnswered =
+    context.now - round.sentAt <= ANSWERED_MS && round.acked.includes(passOn.successor);
+  if (hasAnswered && context.stops?.hasStoppedForMove === true && context.isJournalUsable)
+    return onHandOverRequest(turn, OWN_REQUEST, passOn.successor);
+  // Earlier renewals keep that evidence recent, so that the end of the stop need not wait for a round trip.
+  const dueAt = later(after(context.now, 1), after(round.sentAt, ANSWERED_MS / 2));
+  if (state.nextRenewalAt !== null && context.isJournalUsable)
+    change(turn, { nextRenewalAt: earlier(state.nextRenewalAt, dueAt) });
 }
 
 /** Call it after a REVOKE has been handled. `before`: the state until then, because a repeated message must start nothing. */

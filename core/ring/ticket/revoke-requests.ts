@@ -57,8 +57,11 @@ export function onHandOverRequest(turn: Turn, request: number, successor: Member
     return joinPassOn(turn, request);
   const holder = leaderShown(turn);
   const isHeld = context.config.mode === 'manual' || state.lease !== null;
-  if (state.role === 'leader' && isHeld && state.sole === undefined)
+  if (state.role === 'leader' && isHeld && state.sole === undefined) {
+    if (state.passOn?.successor === successor && context.stops?.hasStoppedForMove === true)
+      change(turn, { passOn: { successor, isDone: true } });
     return beginRevoke(turn, request, successor);
+  }
   if (holder !== null)
     return answer(turn, request, holder === context.self.id ? 'failed' : 'redirect', true);
   if (state.grantRequest?.isHandedOver === true)

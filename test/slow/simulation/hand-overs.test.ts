@@ -121,3 +121,31 @@ test.each(cases.slice(1, 4))('R25: %s with %s never undoes a revoke', async (_, 
   expect(failures).toEqual([]);
   expect(revoked).toBeGreaterThan(3);
 });
+
+test.each([
+  ['an arbitrator', 'A', 2],
+  ['an arbitrator', 'B', 2],
+  ['an arbitrator', 'C', 2],
+  ['a witness', 'B', 2],
+  ['Pacemaker', 'A', 0],
+] as const)('R25: with %s, a move by %s takes %i steps unasked', async (ring, driver, count) => {
+  const steps: string[] = [];
+  const plan = planWith(ring, moveBy(driver));
+  const hosts = plan.hosts.map((one) => (one.role === 'site' ? { ...one, stopMs: 1300 } : one));
+  const { violations, counts } = await runPlan({ ...plan, hosts }, {
+    checkers: [
+      {
+        name: 'steps',
+        create: () => ({
+          observe: (seen) => {
+            if (seen.kind === 'logged' && seen.event.fields['isPassedOn'] === true)
+              steps.push(`${seen.host} ${seen.event.event}`);
+          },
+        }),
+      },
+    ],
+  });
+  expect(violations).toEqual([]);
+  expect(counts['runs']).toBe(2);
+  expect(steps).toEqual(['A revoke-requested', 'B grant-requested'].slice(0, count));
+});
