@@ -302,6 +302,7 @@ function flushCommits(loop: Loop): void {
   const { ports, defer } = loop.options;
   const since = ports.clock.now();
   const changes = commits.map(({ change }) => change);
+  const sequences = new Map(commits.map(({ ticket, sequence }) => [ticket, sequence]));
   const measure = loop.capacity.measure(changes);
   const settle = (outcomes: readonly CommitOutcome[]): void => {
     const tookMs = msBetween(since, ports.clock.now());
@@ -314,7 +315,7 @@ function flushCommits(loop: Loop): void {
       loop.member.commitMarginMs = marginAfterCommit(loop.member.commitMarginMs, tookMs);
     react(loop, (moment) =>
       outcomes.flatMap(({ ticket, failure, hasStopped = false }) => {
-        const sequence = commits.find((commit) => commit.ticket === ticket)?.sequence ?? 0;
+        const sequence = sequences.get(ticket) ?? 0;
         const detail = failure?.message ?? null;
         return stepTicket(loop.member, moment, ticket, {
           kind: 'committed',

@@ -25,11 +25,12 @@ export function watchCapacity(member: Member, ports: MemberPorts): CapacityWatch
     tell,
     measure: (changes) => {
       const open = new Set(changes.flatMap(({ ticket, granted }) => (granted ? [] : ticket)));
-      const count = open.size;
+      const doneMs: number[] = [];
       return (outcomes, tookMs) => {
         if (open.size === 0 || ports.cluster === null) return;
-        for (const { ticket, failure } of outcomes) if (failure === null) open.delete(ticket);
-        const costMs = open.size === 0 ? noteRevokes(member, count, tookMs) : null;
+        for (const { ticket, failure } of outcomes)
+          if (failure === null && open.delete(ticket)) doneMs.push(tookMs);
+        const costMs = open.size === 0 ? noteRevokes(member, doneMs) : null;
         if (costMs === null) return;
         ports.keepRevokeCost?.(costMs);
         tell();

@@ -191,7 +191,7 @@ function portOf(run: Run): EmbeddedCluster {
       run.attributes.set(number, done);
       give(run, { kind: 'attribute', request: number, ...change });
     },
-    renew: (changes) => renew(run, changes),
+    renew: (changes) => give(run, { kind: 'renew', changes }),
     noteSuccessors: (tickets) => give(run, { kind: 'successors', tickets }),
     onGivingUp: (listener) => {
       run.giveUps.add(listener);
@@ -232,15 +232,11 @@ function portOf(run: Run): EmbeddedCluster {
   };
 }
 
+/** Renewals that are still on their way come first, as this thread may have been busy for longer than a lease. */
 function give(run: Run, input: EmbeddedInput): void {
-  renew(run, []);
-  step(run, input);
-}
-
-/** Also takes the renewals that are still on their way, as this thread may have been busy for longer than a lease. */
-function renew(run: Run, arrived: readonly TicketCommit[]): void {
-  const changes = [...arrived, ...(run.options.takeRenewals?.() ?? [])];
+  const changes = input.kind === 'renew' ? [] : (run.options.takeRenewals?.() ?? []);
   if (changes.length > 0) step(run, { kind: 'renew', changes });
+  step(run, input);
 }
 
 function step(run: Run, input: EmbeddedInput): void {

@@ -2,7 +2,7 @@
 import { assert, unreachable } from '../../core/base/assert.ts';
 import { seededRandom } from '../../core/base/random.ts';
 import { journalPath } from '../../core/daemon/journal/journal.ts';
-import type { Ailment } from './engine/ailments.ts';
+import { ail, blockMainThread, only } from './ail.ts';
 import {
   STATE_DIR,
   continueProcess,
@@ -109,13 +109,8 @@ function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
       return host.embedded?.breakServices() ?? (() => undefined);
     case 'lost-guard':
       return host.embedded?.loseGuard() ?? (() => undefined);
-    case 'busy-main-thread': {
-      const end = ail(host, { isMainThreadBusy: true });
-      return () => {
-        end();
-        host.embedded?.catchUp();
-      };
-    }
+    case 'busy-main-thread':
+      return blockMainThread(host);
     case 'other-node':
       return moveDaemon(ring, host, fault.isPlanned === true);
     case 'wall-step':
@@ -172,15 +167,6 @@ function changeService(
     cluster?.resources.catchUp();
   };
   return end;
-}
-
-const only = (ticket: string | null): Ailment => (ticket === null ? {} : { ticket });
-
-function ail(host: Host, ailment: Ailment): () => void {
-  host.ailments.add(ailment);
-  return () => {
-    host.ailments.delete(ailment);
-  };
 }
 
 function blow(ring: Ring, weather: Extract<Fault, { kind: 'weather' }>): () => void {

@@ -1,4 +1,4 @@
-/** Limits of the HTTP interface, so that no number of requests can delay the ring's work. */
+/** Limits of the HTTP interface, so that no number of requests can exhaust the daemon or keep it from its cluster. */
 
 export const apiLimits = {
   /** Connections over HTTPS; above this the oldest without a valid token is closed. */

@@ -1,10 +1,9 @@
 /**
- * Answers one request per connection at a time, and lets the ring's work run in between. Otherwise Node
- * answers all pipelined requests of a client in one go, and a renewal has to wait for that.
+ * Answers one request per connection at a time, and lets other work run in between. Otherwise Node answers all pipelined requests
+ * of a client in one go, and the embedded cluster has to wait for that.
  */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { apiLimits } from './limits.ts';
 
 type Waiting = readonly [IncomingMessage, ServerResponse];
@@ -34,13 +33,6 @@ export function inTurns(listener: RequestListener): RequestListener {
       queue.push([request, response]);
     } else socket.destroy();
   };
-}
-
-/** Resolves when what other members have sent meanwhile is answered: long work for one request is done in parts. */
-export async function letRingWork(): Promise<void> {
-  // Node reads its sockets between these two turns.
-  await nextTurn();
-  await nextTurn();
 }
 
 /** Whether a body follows the headers. */

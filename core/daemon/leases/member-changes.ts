@@ -16,7 +16,8 @@ import type { TicketStops } from '../../ring/member/ports.ts';
 export type SetupFunctions = Pick<MemberSetup, 'siteKey' | 'random' | 'formatTime'>;
 type PlainSetup = Omit<MemberSetup, keyof SetupFunctions>;
 
-type Unsent = 'retired' | 'clientKeys' | 'clientFreshness' | 'refusedClients';
+const UNSENT = ['retired', 'clientKeys', 'clientFreshness', 'refusedClients'] as const;
+type Unsent = (typeof UNSENT)[number];
 
 export interface MemberChanges {
   readonly version: number;
@@ -32,14 +33,20 @@ interface SentSlot {
   readonly stops: TicketStops | undefined;
 }
 
+const without = <T extends object, Name extends keyof T>(
+  whole: T,
+  names: readonly Name[],
+): Omit<T, Name> =>
+  Object.fromEntries(
+    Object.entries(whole).filter(([name]) => !names.some((one) => one === name)),
+  ) as Omit<T, Name>;
+
 /** Returns the function that gives the changes since its last call. */
 export function followChanges(member: Member): (version: number) => MemberChanges {
   let sentSetup: MemberSetup | null = null;
   const sentParts = new Map<string, readonly unknown[]>();
   return (version) => {
     const { setup, tickets, stops, peers, ...own } = member;
-    const { retired: _r, clientKeys: _k, clientFreshness: _f, refusedClients: _c, ...rest } = own;
-    const { siteKey: _key, random: _random, formatTime: _format, ...plain } = setup;
     const isNew = setup !== sentSetup;
     if (isNew) sentParts.clear();
     sentSetup = setup;
@@ -48,11 +55,15 @@ export function followChanges(member: Member): (version: number) => MemberChange
       const parts = partsOf(whole, stops.get(name));
       if (areSame(parts, sentParts.get(name))) continue;
       sentParts.set(name, parts);
-      const { config: _config, ...slot } = whole;
-      slots.set(name, { slot, stops: stops.get(name) });
+      slots.set(name, { slot: without(whole, ['config']), stops: stops.get(name) });
     }
-    const sentPeers = [...peers.values()].map(({ freshness: _freshness, ...peer }) => peer);
-    return { version, ...(isNew ? { setup: plain } : {}), slots, peers: sentPeers, rest };
+    return {
+      version,
+      ...(isNew ? { setup: without(setup, ['siteKey', 'random', 'formatTime']) } : {}),
+      slots,
+      peers: [...peers.values()].map((peer) => without(peer, ['freshness'])),
+      rest: without(own, UNSENT),
+    };
   };
 }
 

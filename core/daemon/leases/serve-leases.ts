@@ -8,9 +8,11 @@ import { ok } from '../../base/problem.ts';
 import { bootClock } from '../../host/boot-clock.ts';
 import { openLine, type Remote, type ThreadLine } from '../../host/thread-line.ts';
 import type { Instant } from '../../base/instant.ts';
+import { noteFlush, usualFlushMs } from '../../ring/member/flush-times.ts';
 import type { Clock, Log, OwnReport } from '../../ring/member/ports.ts';
 import { logWarning } from '../daemon-log.ts';
 import { configuredHandlers } from '../handler/configured-handlers.ts';
+import { probeFlushes } from '../journal/probe-flushes.ts';
 import { openMemory, type Memory } from '../journal/restore-state.ts';
 import { requestQueue, type RequestQueue } from '../network/request-queue.ts';
 import { openSockets, type Sockets } from '../network/sockets.ts';
@@ -112,6 +114,7 @@ async function start(thread: Thread): ReturnType<StartCalls['startMember']> {
     thread.onFitness = listener;
     listener(thread.unfit);
   };
+  const noteChange = (): void => void Atomics.add(thread.version, 0, 1);
   const report = reportOf(thread.main);
   const started = await startMember({
     settings,
@@ -119,13 +122,20 @@ async function start(thread: Thread): ReturnType<StartCalls['startMember']> {
     cluster,
     servesSince,
     openWitness: witnesses.open,
-    onInput: () => void Atomics.add(thread.version, 0, 1),
+    onInput: noteChange,
     ports: { clock, datagrams, clients, handlers: handlers.handlers, report, log, onFitness },
   });
   if (!started.ok) return started;
   const { running, close } = started.value;
   closers.set('member', close);
   serveMember(thread, { running, handlers, witnesses: witnesses.view(running.witnesses) });
+  void probeFlushes(settings.stateDir, {
+    usualMs: () => usualFlushMs(running.member),
+    note: (tookMs) => {
+      noteFlush(running.member, tookMs);
+      noteChange();
+    },
+  });
   thread.requests.passTo({
     datagram: running.receiveDatagram,
     request: (connection, bytes, client) => {

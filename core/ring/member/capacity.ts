@@ -37,14 +37,38 @@ export const marginOf = (member: Member): number =>
     ? Math.max(member.commitMarginMs, member.tickets.size * (costOf(member) ?? 0))
     : member.commitMarginMs;
 
+/** A shorter stretch would measure only how many revokes run side by side. */
+const STRETCH_MIN = 100;
+
 /**
- * The cluster has stored so many revokes at once. Only half of all tickets or more show what each one costs. The quickest
- * time since the start counts, so that a busy moment refuses no grant. Returns the cost if it is a new one.
+ * The cluster has stored many revokes that it got at once: `doneMs` has the time of each, in order. Only half of all tickets or more show
+ * what each one costs. The quickest quarter of them counts, and the quickest measurement since the start, so that a busy moment
+ * refuses no grant. Returns the cost if it is a new one.
  */
-export function noteRevokes(member: Member, count: number, tookMs: number): number | null {
-  const costMs = Math.max(1, tookMs) / count;
-  if (2 * count < member.tickets.size || costMs >= (member.revokeCostMs ?? Infinity)) return null;
+export function noteRevokes(member: Member, doneMs: readonly number[]): number | null {
+  const costMs = quickestCostMs(doneMs);
+  if (2 * doneMs.length < member.tickets.size || costMs >= (member.revokeCostMs ?? Infinity))
+    return null;
   member.revokeCostMs = costMs;
+  return costMs;
+}
+
+function quickestCostMs(doneMs: readonly number[]): number {
+  const least = Math.min(doneMs.length, Math.max(STRETCH_MIN, doneMs.length / 4));
+  // Revokes that are answered together were written together, so a stretch begins and ends with a whole answer.
+  const answers = [
+    { count: 0, atMs: 0 },
+    ...doneMs.flatMap((atMs, index) =>
+      doneMs[index + 1] === atMs ? [] : { count: index + 1, atMs },
+    ),
+  ];
+  let [costMs, last] = [Math.max(1, doneMs.at(-1) ?? 0) / doneMs.length, 0];
+  for (const from of answers) {
+    while ((answers[last]?.count ?? Infinity) - from.count < least) last += 1;
+    const to = answers[last];
+    if (to !== undefined)
+      costMs = Math.min(costMs, Math.max(1, to.atMs - from.atMs) / (to.count - from.count));
+  }
   return costMs;
 }
 

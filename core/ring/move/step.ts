@@ -151,10 +151,7 @@ function stopFirst(before: MoveState, facts: MoveFacts): Decision {
   const { answer, holder, from, nowMs } = facts;
   const gone = givenByRing(before, facts);
   if (gone !== null) return gone;
-  if (holder.kind === 'nobody')
-    return before.passesOn === true && holder.successor !== undefined
-      ? stay({ ...passedOn(before, facts), stage: { kind: 'drain', site: 'from', ranAtMs: nowMs } })
-      : end(before, facts, 'nowhere', byOthers);
+  if (holder.kind === 'nobody') return withoutHolder(before, facts, holder.successor !== undefined);
   const watched = watchTarget(before, facts);
   if (watched.state.stage !== before.stage) return watched;
   if (answer?.isDone === false && before.tries >= TRIES_MAX && from.kind !== 'silent') {
@@ -172,6 +169,12 @@ function stopFirst(before: MoveState, facts: MoveFacts): Decision {
   if (isOverdue(updated, facts)) return tooLong(updated, facts);
   const isDue = !isAwaited(state, facts) && nowMs >= state.retryAtMs;
   return isDue ? ask(updated, 'standby', 'from', facts) : stay(updated);
+}
+
+function withoutHolder(state: MoveState, facts: MoveFacts, isHandedOver: boolean): Decision {
+  if (state.passesOn !== true || !isHandedOver) return end(state, facts, 'nowhere', byOthers);
+  const stage = { kind: 'drain', site: 'from', ranAtMs: facts.nowMs } as const;
+  return stay({ ...passedOn(state, facts), stage });
 }
 
 /** Home has handed the ticket over by itself. People see the same steps as if the move had asked for that. */

@@ -1,7 +1,9 @@
 import type { TicketState } from './state.ts';
 
 /** An optional field that the copy forgot would be lost at the next change. `isAhead` only marks a record on disk. */
-type EveryField = { readonly [Name in keyof Required<Omit<TicketState, 'isAhead'>>]: TicketState[Name] };
+type EveryField = {
+  readonly [Name in keyof Required<Omit<TicketState, 'isAhead'>>]: TicketState[Name];
+};
 
 /** Field by field: with so many of them, `{ ...state }` was the largest source of garbage in a renewal. */
 export const copyState = (state: TicketState): EveryField => ({

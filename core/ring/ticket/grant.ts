@@ -34,10 +34,7 @@ const PATIENCE = 2;
 const REVOKED_MEANWHILE = 'an operator has revoked the ticket during the move';
 const WITHOUT_JOURNAL = 'this member cannot write its journal';
 
-export function onGrantRequest(
-  turn: Turn,
-  input: GrantInput,
-): void {
+export function onGrantRequest(turn: Turn, input: GrantInput): void {
   const { state, context } = turn;
   const { request, isForced } = input;
   if (!isSite(context)) return answer(turn, request, 'failed', true);
@@ -89,11 +86,7 @@ function requestOf({ context }: Turn, input: GrantInput, electedTerm: number | n
   };
 }
 
-function beginGrant(
-  turn: Turn,
-  input: GrantInput,
-  isOverride: boolean,
-): void {
+function beginGrant(turn: Turn, input: GrantInput, isOverride: boolean): void {
   const { state, context } = turn;
   const { request, isForced } = input;
   // Without a quorum this site stands for election again and again: the grant takes the place of that.
@@ -272,10 +265,7 @@ const refuseAloud = (turn: Turn, message: string): void => {
   tell(turn, 'warning', { event: 'grant-refused', message: `grant refused: ${message}` });
 };
 
-function grantText({
-  request,
-  isForced,
-}: GrantInput): string {
+function grantText({ request, isForced }: GrantInput): string {
   if (request === OWN_REQUEST) return 'a move has passed the ticket on to this site';
   return isForced
     ? 'an operator grants the ticket to this site by force, without waiting for other sites'

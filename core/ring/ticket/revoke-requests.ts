@@ -57,16 +57,20 @@ export function onHandOverRequest(turn: Turn, request: number, successor: Member
     return joinPassOn(turn, request);
   const holder = leaderShown(turn);
   const isHeld = context.config.mode === 'manual' || state.lease !== null;
-  if (state.role === 'leader' && isHeld && state.sole === undefined) {
-    if (state.passOn?.successor === successor && context.stops?.hasStoppedForMove === true)
-      change(turn, { passOn: { successor, isDone: true } });
-    return beginRevoke(turn, request, successor);
-  }
+  if (state.role === 'leader' && isHeld && state.sole === undefined)
+    return beginHandOver(turn, request, successor);
   if (holder !== null)
     return answer(turn, request, holder === context.self.id ? 'failed' : 'redirect', true);
   if (state.grantRequest?.isHandedOver === true)
     dropGrant(turn, 'the move has cancelled the grant');
   answer(turn, request, isShownRevoked(state) ? 'ticket-idle' : 'failed', true);
+}
+
+/** Whoever asks first, the successor need not wait for a grant if this site has stopped as the move has planned. */
+function beginHandOver(turn: Turn, request: number, successor: MemberId): void {
+  if (turn.state.passOn?.successor === successor && turn.context.stops?.hasStoppedForMove === true)
+    change(turn, { passOn: { successor, isDone: true } });
+  beginRevoke(turn, request, successor);
 }
 
 /** This site has begun the hand-over by itself. Unless a revoke has replaced that, the request gets its outcome. */

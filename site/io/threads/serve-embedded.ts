@@ -17,7 +17,9 @@ export async function serveEmbedded(
   if (!opened.ok) return opened;
   const cluster = opened.value;
   const { tell } = line.remote<EmbeddedNews>();
-  line.mailbox.on('message', cluster.renew);
+  line.mailbox.on('message', (first: Renewals) =>
+    cluster.renew([...first, ...waitingIn(line.mailbox)]),
+  );
   line.serve<EmbeddedCalls>({
     load: (tickets) => new Promise((resolve) => cluster.load(tickets, resolve)),
     commit: (changes) => new Promise((resolve) => cluster.commit(changes, resolve)),

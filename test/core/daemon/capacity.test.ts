@@ -1,7 +1,12 @@
 /** How many tickets a site can hold: measured by the loop, and held against the grants of operators. */
 import { expect, test } from 'vitest';
 import { problem } from '../../../core/base/problem.ts';
-import { capacityOf, capacityWarning, marginOf } from '../../../core/ring/member/capacity.ts';
+import {
+  capacityOf,
+  capacityWarning,
+  marginOf,
+  noteRevokes,
+} from '../../../core/ring/member/capacity.ts';
 import type { ClientOptions } from '../../../core/ring/wire/message.ts';
 import { configOfRoles } from '../../../site/simulation/ring-config.ts';
 import { openRig, type Rig } from './manual-ports.ts';
@@ -76,4 +81,17 @@ test('a grant beyond that number is refused, unless it is forced or belongs to a
   ]);
   expect(answerTo(26, { isImmediate: true })?.result).toBe('more');
   expect(answerTo(27, { isHandedOver: true })?.result).toBe('more');
+});
+
+const steadily = (count: number, eachMs: number, fromMs = 0) =>
+  Array.from({ length: count }, (_, index) => fromMs + (index + 1) * eachMs);
+
+test.each([
+  ['one after the other', steadily(1000, 10), 10],
+  ['in one answer', Array.from({ length: 1000 }, () => 2000), 2],
+  ['slowly at first', [...steadily(700, 60), ...steadily(300, 10, 42_000)], 10],
+  ['with a stall', [...steadily(500, 10), ...steadily(500, 10, 30_000)], 10],
+  ['in two large answers', [...Array(900).fill(9000), ...Array(100).fill(9001)], 9.001],
+])('1,000 revokes that are stored %s', (_, doneMs, costMs) => {
+  expect(noteRevokes(openRig(config, null, false).running.member, doneMs)).toBeCloseTo(costMs);
 });

@@ -188,7 +188,8 @@ describe('a renewal from the lease thread', () => {
       2000,
       { actAt: 1000, killAt: 1000 },
     ],
-  ])('%s, whether it comes before or after the word', (_, more, issuedAt, stopAt, times) => {
+  ])('%s, whether it comes before or after the word', (...row) => {
+    const [, more, issuedAt, stopAt, times] = row;
     const word = owe(1000, more);
     expect(renewed(told(word), issuedAt, stopAt).pending.get('T')).toMatchObject(times);
     expect(afterWord(renewed(told(), issuedAt, stopAt), word).pending.get('T')).toMatchObject(

@@ -132,19 +132,22 @@ test.each([
   const steps: string[] = [];
   const plan = planWith(ring, moveBy(driver));
   const hosts = plan.hosts.map((one) => (one.role === 'site' ? { ...one, stopMs: 1300 } : one));
-  const { violations, counts } = await runPlan({ ...plan, hosts }, {
-    checkers: [
-      {
-        name: 'steps',
-        create: () => ({
-          observe: (seen) => {
-            if (seen.kind === 'logged' && seen.event.fields['isPassedOn'] === true)
-              steps.push(`${seen.host} ${seen.event.event}`);
-          },
-        }),
-      },
-    ],
-  });
+  const { violations, counts } = await runPlan(
+    { ...plan, hosts },
+    {
+      checkers: [
+        {
+          name: 'steps',
+          create: () => ({
+            observe: (seen) => {
+              if (seen.kind === 'logged' && seen.event.fields['isPassedOn'] === true)
+                steps.push(`${seen.host} ${seen.event.event}`);
+            },
+          }),
+        },
+      ],
+    },
+  );
   expect(violations).toEqual([]);
   expect(counts['runs']).toBe(2);
   expect(steps).toEqual(['A revoke-requested', 'B grant-requested'].slice(0, count));

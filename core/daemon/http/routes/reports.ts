@@ -9,7 +9,6 @@ import { addMetricsRoute } from './metrics.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
-import { letRingWork } from '../one-request-a-turn.ts';
 import type { ApiWorld } from '../world.ts';
 
 /** Requests within `snapshotMs` are answered from the same reports. */
@@ -18,7 +17,6 @@ export function addReportRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: num
   // Take the state of the ring after the reports arrive, so that the two do not contradict each other.
   const look = keptFor(snapshotMs, async (): Promise<RingKnowledge> => {
     const reports = await world.reports();
-    await letRingWork();
     return { config: member.setup.config, ring: ringDocument(member, moment()), reports };
   });
   const whole = keptFor(snapshotMs, async () => JSON.stringify((await look()).reports));

@@ -50,6 +50,16 @@ const PROBE_AFTER_MS = 2000;
 
 const diskFailure = problem('cib-file-write', 'cib.xml cannot be written');
 
+const isBusy = ({ host }: EmbeddedScene): boolean => hasAilment(host(), 'isMainThreadBusy');
+
+/** A paused daemon has not yet learned that its agent has timed out. */
+const needsProbe = (
+  { host }: EmbeddedScene,
+  run: EmbeddedRun | null,
+  ticket: string,
+  isTooLate: boolean,
+): boolean => !isAwaited(run, ticket) || (isTooLate && host().paused !== null);
+
 export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
   const { time, tickets, host, onChange } = scene;
   const { stored, stopsAtMs, store } = createTicketStore(scene);
@@ -59,15 +69,12 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
   const probe = (ticket: string): void =>
     run?.send({ kind: 'cleanup', resource: resourceOf(ticket) });
   const onLowered = (ticket: string, isTooLate = false): void => {
-    // A paused daemon has not yet learned that its agent has timed out.
-    if (!isAwaited(run, ticket) || (isTooLate && host().paused !== null))
-      time.after(PROBE_AFTER_MS, () => probe(ticket));
+    if (needsProbe(scene, run, ticket, isTooLate)) time.after(PROBE_AFTER_MS, () => probe(ticket));
   };
   const agents = createAgents({ time, settings: () => host().service, onChange, onLowered });
   const guard = createGuard(host, agents);
   const file = createCibFile(scene);
-  const isBusy = (): boolean => hasAilment(host(), 'isMainThreadBusy');
-  const machine: Machine = { time, agents, guard, write: file.write, isBusy };
+  const machine: Machine = { time, agents, guard, write: file.write, isBusy: () => isBusy(scene) };
   return {
     stored,
     resources: {

@@ -96,6 +96,10 @@ function createWorkingGuard(host: () => ClusterHost, agents: Agents): Guard {
       look();
     });
   };
+  const lookWith = (next: GuardMemory): void => {
+    memory = next;
+    look();
+  };
   const act = (ticket: string): void => {
     const pending = memory.pending.get(ticket);
     if (pending === undefined) return;
@@ -110,8 +114,7 @@ function createWorkingGuard(host: () => ClusterHost, agents: Agents): Guard {
           runInOrder(rest, status === 'done' && returnCode === 0);
         });
       const isStopped = hasSucceeded || agents.kill(pending.stops.flat()).length > 0;
-      memory = afterActing(memory, ticket, { actedFor: pending.actAt, isStopped });
-      look();
+      lookWith(afterActing(memory, ticket, { actedFor: pending.actAt, isStopped }));
       say?.({ kind: 'guard-acted', ticket, detail: isStopped ? 'stopped' : 'a stop failed' });
     };
     runInOrder(operationsOf(pending), true);
@@ -124,19 +127,12 @@ function createWorkingGuard(host: () => ClusterHost, agents: Agents): Guard {
       look();
     },
     hear: (words) => {
-      memory = words.reduce(afterWord, memory);
-      look();
+      lookWith(words.reduce(afterWord, memory));
       const last = words.at(-1);
       if (last !== undefined) say?.({ kind: 'guard-heard', word: last.word });
     },
-    renew: (renewal) => {
-      memory = afterRenewals(memory, [renewal]);
-      look();
-    },
-    noteHostStopping: () => {
-      memory = { ...memory, isHostStopping: true };
-      look();
-    },
+    renew: (renewal) => lookWith(afterRenewals(memory, [renewal])),
+    noteHostStopping: () => lookWith({ ...memory, isHostStopping: true }),
     look,
     stopRecords,
     powerOff: () => {

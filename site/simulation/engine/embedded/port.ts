@@ -80,17 +80,7 @@ export function embeddedPort(
     onChange: (listener) => {
       run.listeners.change = listener;
     },
-    renew: (change) => {
-      const { grants, cib, disk } = run.state();
-      const grant = grants.get(change.ticket);
-      // Without a grant of this daemon, the guard still has that of the last one.
-      const isInEffect =
-        grant === undefined
-          ? cib.tickets.get(change.ticket)?.isGranted === true
-          : isRenewalOf(grant, change) && grant.revision <= disk.writtenRevision;
-      if (isInEffect) scene.onStored(change);
-      run.renew(asDeclared(scene, change));
-    },
+    renew: (change) => renew(scene, run, change),
     noteSuccessors: (tickets) => run.give({ kind: 'successors', tickets }),
     onGivingUp: (listener) => {
       run.listeners.givingUp = listener;
@@ -106,6 +96,18 @@ export function embeddedPort(
       });
     },
   };
+}
+
+function renew(scene: PortScene, run: EmbeddedRun, change: TicketCommit): void {
+  const { grants, cib, disk } = run.state();
+  const grant = grants.get(change.ticket);
+  // Without a grant of this daemon, the guard still has that of the last one.
+  const isInEffect =
+    grant === undefined
+      ? cib.tickets.get(change.ticket)?.isGranted === true
+      : isRenewalOf(grant, change) && grant.revision <= disk.writtenRevision;
+  if (isInEffect) scene.onStored(change);
+  run.renew(asDeclared(scene, change));
 }
 
 const asDeclared = ({ isInstant }: PortScene, change: TicketCommit): TicketCommit =>

@@ -1,11 +1,9 @@
-/** Requests that a client sends ahead are answered one a turn of the event loop: the ring's turn comes between. */
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
+/** Requests that a client sends ahead are answered one a turn of the event loop: other work comes between. */
 import { createServer } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { apiLimits } from '../../../../core/daemon/http/limits.ts';
-import { inTurns, letRingWork } from '../../../../core/daemon/http/one-request-a-turn.ts';
+import { inTurns } from '../../../../core/daemon/http/one-request-a-turn.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 
 const REQUESTS = apiLimits.aheadMax;
@@ -84,26 +82,4 @@ test('what was sent behind the last request that is answered is not begun', asyn
   const endedAt = turn;
   await waitUntil('some turns more', () => turn > endedAt + 10);
   expect(seen.map(({ url }) => url)).toEqual(['/last']);
-});
-
-test('a datagram that has come during long work is read before the work goes on', async () => {
-  const [caller, member] = [createSocket('udp4'), createSocket('udp4')];
-  let heard = 0;
-  member.on('message', () => (heard += 1));
-  const sendTo = (socket: typeof member): Promise<unknown> =>
-    new Promise((resolve) => {
-      caller.send('x', socket.address().port, '127.0.0.1', resolve);
-    });
-  try {
-    for (const socket of [caller, member]) await once(socket.bind(0, '127.0.0.1'), 'listening');
-    // As for a request, the work begins while Node goes through what it has read.
-    await Promise.all([once(caller, 'message'), sendTo(caller)]);
-    await sendTo(member);
-    expect(heard).toBe(0);
-    await letRingWork();
-    expect(heard).toBe(1);
-  } finally {
-    caller.close();
-    member.close();
-  }
 });
