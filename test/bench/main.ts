@@ -8,6 +8,7 @@ import { pacemakerPart } from './parts/pacemaker.ts';
 import { planningPart } from './parts/planning.ts';
 import { locationsPart } from './parts/locations.ts';
 import { postgresPart } from './parts/postgres.ts';
+import { renewalsPart } from './parts/renewals.ts';
 import { resourcesPart } from './parts/resources.ts';
 import { ringsPart } from './parts/rings.ts';
 import { schedulerPart } from './parts/scheduler.ts';
@@ -26,6 +27,7 @@ const parts: readonly Part[] = [
   schedulerPart,
   planningPart,
   actionsPart,
+  renewalsPart,
   failoverPart,
   witnessPart,
   postgresPart,

@@ -11,7 +11,7 @@ import { runProbe } from '../probe.ts';
 import { startBenchRing } from '../ring.ts';
 
 const timings = { expireSeconds: 60, renewalSeconds: 15, timeoutSeconds: 2, retries: 3 };
-const LIMIT_MS = 90_000;
+const LIMIT_MS = 180_000;
 /** Hundreds would take minutes. No ring knows these. */
 const oneByOne = Array.from({ length: 20 }, (_, index) => `alone-${String(index)}`);
 
@@ -19,9 +19,9 @@ export const pacemakerPart: Part = {
   name: 'pacemaker',
   title: 'The holder of many tickets is killed, the other site has Pacemaker',
   needs: ['linux', 'root', 'namespaces', 'pacemaker', 'geobooth-build'],
-  limitSecs: { full: 240, quick: 150 },
+  limitSecs: { full: 600, quick: 240 },
   run: async (context) => {
-    const ticketCount = context.isQuick ? 100 : 200;
+    const ticketCount = context.isQuick ? 100 : 500;
     const plan = { kind: 'geobooth', ticketCount, timings, cluster: 'pacemaker' } as const;
     const ring = await startBenchRing(context, plan);
     const { tickets } = ring;
@@ -38,6 +38,16 @@ export const pacemakerPart: Part = {
     const spans = await takeOverMs(ring);
     const slowestMs = quantile(spans, 1);
     const [unit, note] = ['ms', ''] as const;
+    // A failover that has not settled shows within a lease.
+    await sleep(timings.expireSeconds * 1000);
+    context.report({
+      what: 'tickets that were lost again within a lease',
+      unit: 'tickets',
+      geobooth: ring.member('site2').log().match(/"event":"lease-lost"/g)?.length ?? 0,
+      reference: null,
+      samples: ticketCount,
+      note,
+    });
     context.report({
       what: `${String(ticketCount)} tickets, from election to cluster, the slowest`,
       unit,
@@ -96,7 +106,7 @@ async function takeOverMs(ring: BoothRing): Promise<readonly number[]> {
       }
       return storedAt.size === ring.tickets.length;
     },
-    { timeoutMs: LIMIT_MS, everyMs: 20 },
+    { timeoutMs: LIMIT_MS, everyMs: 200 },
   );
   const log = ring.member('site2').log();
   const elections = log.matchAll(
