@@ -70,7 +70,7 @@ export function tellStops(turn: Turn): void {
   }
 }
 
-/** `loss-policy=freeze` leaves a resource running in standby. The move then keeps the ticket where it is, and so must this site. */
+/** A drain is not enough: it omits resources with `loss-policy=freeze`, which a standby stops too. */
 function hasStoppedForMove({ state, moment }: Turn, ticket: string): boolean {
   const stored = state.cib.tickets.get(ticket);
   if (state.isStartingUp || stored?.isGranted !== true) return false;

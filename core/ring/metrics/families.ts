@@ -11,7 +11,10 @@ export const families = {
   ready: ['gauge', 'Whether this member votes for every ticket.'],
   guard_up: ['gauge', 'Whether the guard of this site works; only at sites that have one.'],
   webhook_failing: ['gauge', 'Whether the webhook of this member keeps failing.'],
-  event_loop_delay_seconds: ['gauge', 'Longest delay of the main thread of the daemon since the last scrape.'],
+  event_loop_delay_seconds: [
+    'gauge',
+    'Longest delay of the main thread of the daemon since the last scrape.',
+  ],
   certificate_expiry_timestamp_seconds: ['gauge', 'When the HTTPS certificate expires.'],
   members: ['gauge', 'Members of the ring.'],
   spare_members: [

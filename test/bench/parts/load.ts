@@ -19,7 +19,12 @@ import {
 const RENEWAL_SECONDS = 10;
 /** Processor time and memory are measured when each ticket has been renewed twice. */
 const SETTLING_MS = 2000 * RENEWAL_SECONDS + 1000;
-const timings = { expireSeconds: 30, renewalSeconds: RENEWAL_SECONDS, timeoutSeconds: 2, retries: 3 };
+const timings = {
+  expireSeconds: 30,
+  renewalSeconds: RENEWAL_SECONDS,
+  timeoutSeconds: 2,
+  retries: 3,
+};
 const PROBE_LIMIT_MS = 200_000;
 /** A site that starts without a journal first revokes each ticket in its cluster, and grants wait for that. */
 const GRANT_ALL_LIMIT_MS = 500_000;

@@ -43,7 +43,11 @@ export const pacemakerPart: Part = {
     context.report({
       what: 'tickets that were lost again within a lease',
       unit: 'tickets',
-      geobooth: ring.member('site2').log().match(/"event":"lease-lost"/g)?.length ?? 0,
+      geobooth:
+        ring
+          .member('site2')
+          .log()
+          .match(/"event":"lease-lost"/g)?.length ?? 0,
       reference: null,
       samples: ticketCount,
       note,

@@ -53,6 +53,21 @@ describe('the boot clock', () => {
     }
   });
 
+  it.each([
+    ['at once', 0, 1],
+    ['within half a second if the wall clock is set back by as much', 9000, 500],
+  ])('notices a suspend %s', (_, backMs, afterMs) => {
+    const time = fakeTime();
+    const clock = clockOn({
+      ...time,
+      epochMs: () => time.awakeMs + (time.sleptMs === 0 ? 0 : time.sleptMs - backMs),
+    });
+    const before = clock.now();
+    time.sleptMs = 9000;
+    time.awakeMs += afterMs;
+    expect(clock.now() - before).toBeGreaterThan(8900);
+  });
+
   it('does not follow the 10 ms steps of the uptime', () => {
     const time = fakeTime();
     const clock = clockOn(time);

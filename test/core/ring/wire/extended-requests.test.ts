@@ -9,6 +9,11 @@ test.each<[string, string, RequestContent]>([
   ['standby', 'move', { command: 'move-standby', isOn: true }],
   ['standby', 'none', { command: 'move-standby', isOn: false }],
   ['geobooth-asked-for', 'root', { command: 'name-user', user: 'root' }],
+  [
+    'geobooth:move',
+    '::1 drill of root',
+    { command: 'expect-move', successor: '::1', user: 'drill of root' },
+  ],
   ['geobooth-unfreeze', 'yes', { command: 'unfreeze' }],
   [
     'geobooth-confirm-member',
@@ -40,6 +45,7 @@ test.each([
   ['standby', 'true'],
   ['geobooth-asked-for', 'two words'],
   ['geobooth:copy', 'generation 4294967296'],
+  ['geobooth:move', '::1'],
   ['geobooth:replica', '::1 happy'],
 ])('%s = "%s" is no request', (attribute, value) => {
   expect(fromAttribute({ command: 'attr-set', attribute, value })).toBeNull();

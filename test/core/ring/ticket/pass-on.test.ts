@@ -1,0 +1,123 @@
+/** R25: the holder passes the ticket on by itself, and the successor takes it without a grant. */
+import { describe, expect, test } from 'vitest';
+import { OWN_REQUEST } from '../../../../core/ring/ticket/requests.ts';
+import { PASSED_ON } from '../../../../core/ring/ticket/successor.ts';
+import {
+  A,
+  ackRound,
+  B,
+  C,
+  commits,
+  confirm,
+  following,
+  granted,
+  sent,
+  voteFor,
+  type Bench,
+  type BenchOptions,
+} from './bench.ts';
+
+const answersTo = (request: number, effects: ReturnType<Bench['give']>) =>
+  effects.flatMap((one) => (one.kind === 'answer' && one.request === request ? one.result : []));
+
+describe('the holder', () => {
+  const planning = (options?: BenchOptions, answering = [B, C]) => {
+    const on = granted(options);
+    on.wait(2000);
+    on.give({ kind: 'pass-on', successor: B.id });
+    on.wait(1);
+    ackRound(on, answering);
+    return on;
+  };
+  const stop = (on: Bench, answering = [B, C]) =>
+    commits([...on.changeStops({ hasStoppedForMove: true }), ...ackRound(on, answering)]);
+
+  test('keeps the ticket while its resources stop, and renews it twice a second', () => {
+    const on = planning();
+    expect(sent(on.wait(500), 'heartbeat')).toHaveLength(1);
+    expect(commits(ackRound(on, [B, C]))).toEqual([]);
+    expect(on.state().role).toBe('leader');
+  });
+
+  test('hands it over when they have stopped, and the revoke of the move gets the result', () => {
+    const on = planning();
+    expect(stop(on)).toMatchObject([{ granted: false }]);
+    on.give({ kind: 'revoke', request: 7, successor: B.id });
+    expect(sent(confirm(on), 'revoke')).toMatchObject([{ leader: B.id, result: PASSED_ON }]);
+    expect(answersTo(7, ackRound(on, [B, C]))).toEqual(['success']);
+    expect(answersTo(8, on.give({ kind: 'revoke', request: 8, successor: B.id }))).toEqual([
+      'success',
+    ]);
+  });
+
+  test('keeps it if the successor has not answered', () => {
+    expect(stop(planning({}, [C]), [C])).toEqual([]);
+  });
+
+  test('keeps it in a ring with booth', () => {
+    const on = granted({ unmarked: [C] });
+    on.give({ kind: 'pass-on', successor: B.id });
+    expect(stop(on).filter((one) => !one.granted)).toEqual([]);
+  });
+
+  test('keeps it after the move has taken its plan back', () => {
+    const on = planning();
+    on.give({ kind: 'pass-on', successor: null });
+    expect(stop(on)).toEqual([]);
+  });
+
+  test('forgets the plan when it loses the ticket', () => {
+    const on = planning();
+    on.wait(20_000);
+    expect(on.state().passOn).toBeUndefined();
+  });
+});
+
+describe('the successor', () => {
+  const revoke = { command: 'revoke', reason: 'admin', leader: A.id, term: 3 } as const;
+  const grant = {
+    kind: 'grant',
+    request: 7,
+    isForced: false,
+    isWaitingForCommit: true,
+    isHandedOver: true,
+    isUnlessRevoked: true,
+  } as const;
+  const standing = () => {
+    const on = following();
+    on.hear(B, { ...revoke, result: PASSED_ON });
+    return on;
+  };
+  const win = (on: Bench) => {
+    for (const peer of [B, C]) voteFor(on, peer);
+    ackRound(on, [B, C]);
+    return confirm(on);
+  };
+
+  test.each([
+    ['stands for election at once', { result: PASSED_ON }, 1],
+    ['waits for the grant after an ordinary hand-over', {}, 0],
+    ['does nothing after a revoke', { result: PASSED_ON, leader: null }, 0],
+  ] as const)('%s', (_, part, count) => {
+    expect(sent(following().hear(B, { ...revoke, ...part }), 'req-vote')).toHaveLength(count);
+  });
+
+  test('does not stand again for a repeated message', () => {
+    expect(sent(standing().hear(B, { ...revoke, result: PASSED_ON }), 'req-vote')).toEqual([]);
+  });
+
+  test('gives the result to a grant that comes meanwhile', () => {
+    const on = standing();
+    expect(on.state().grantRequest?.id).toBe(OWN_REQUEST);
+    on.give(grant);
+    expect(answersTo(7, win(on))).toEqual(['success']);
+  });
+
+  test('lets its cluster confirm a grant that comes afterwards', () => {
+    const on = standing();
+    win(on);
+    expect(answersTo(7, on.give(grant))).toEqual([]);
+    expect(answersTo(7, confirm(on))).toEqual(['success']);
+    expect(on.state()).toMatchObject({ role: 'leader', grantRequest: null });
+  });
+});
