@@ -135,8 +135,8 @@ export const singleLineMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/grant.ts',
-        find: 'givesUpAt: after(now, patienceMs),',
-        replace: 'givesUpAt: after(now, 1000 * patienceMs),',
+        find: 'givesUpAt: after(now, PATIENCE *',
+        replace: 'givesUpAt: after(now, 1000 * PATIENCE *',
       },
     ],
     scenarios: ['nobody-for-long'],
