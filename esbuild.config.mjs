@@ -51,10 +51,10 @@ const { version } = JSON.parse(await readFile('package.json', 'utf8'));
 const commit = sourceCommit('.');
 const entryPoints = Object.entries(programs).map(([name, source]) => ({ in: source, out: name }));
 
-/** These programs can become a daemon. Without the option, V8 keeps up to 48 MB for garbage that it has not collected yet. */
+/** These programs can become a daemon. Without the option, V8 keeps tens of megabytes in each thread for garbage that it has not collected yet. */
 const daemons = ['boothd', 'booth', 'geobooth-site', 'geobooth-arbitrator', 'geobooth-drbd'];
 const firstLineOf = (name) =>
-  daemons.includes(name) ? '#!/usr/bin/env -S node --max-semi-space-size=1' : '#!/usr/bin/env node';
+  daemons.includes(name) ? '#!/usr/bin/env -S node --optimize-for-size' : '#!/usr/bin/env node';
 
 /** Joined first, as behind a dynamic import each of its many modules would stay in memory, used or not. */
 const joinedTypebox = {

@@ -41,7 +41,7 @@ describeWith(needs, 'the package on a host with booth', () => {
       expect(await say(`env -i /usr/sbin/${program} --version`)).toContain('(geobooth)');
     await say('env -i /usr/sbin/booth-keygen /run/key');
     expect(await say('head -n 1 /usr/sbin/boothd')).toBe(
-      '#!/usr/libexec/geobooth/node --max-semi-space-size=1',
+      '#!/usr/libexec/geobooth/node --optimize-for-size',
     );
   });
 
