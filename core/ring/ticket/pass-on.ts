@@ -16,10 +16,18 @@ import { change, isWholeRingMarked, type Turn } from './turn.ts';
 /** The service is back soonest if the ticket never leaves for a dead site, so the successor must have answered this recently. */
 const ANSWERED_MS = 1000;
 
-/** A move names the successor, or with null takes that back. It is too late for both once the ticket has been passed on. */
+/** A move repeats its plan much more often. That of a move that has died must not keep the renewals frequent. */
+const PLAN_MS = 60_000;
+
+/**
+ * A move names the successor, or with null takes that back. It is too late for both once the ticket has been passed on.
+ * Only an embedded cluster announces the end of a stop.
+ */
 export function planPassOn(turn: Turn, successor: MemberId | null): void {
-  if (turn.state.passOn?.isDone === true) return;
-  change(turn, { passOn: successor === null ? undefined : { successor, isDone: false } });
+  const { state, context } = turn;
+  if (state.passOn?.isDone === true || !context.isGuarded) return;
+  const until = after(context.now, PLAN_MS);
+  change(turn, { passOn: successor === null ? undefined : { successor, isDone: false, until } });
 }
 
 const isFreeHolder = ({ role, lease, revokeRequest, isSteppingDown, sole }: TicketState): boolean =>
@@ -35,7 +43,8 @@ export function passOnIfStopped(turn: Turn): void {
   const { passOn, round } = state;
   if (passOn === undefined) return;
   // A plan ends with the holding, and the memory of its result with the next one.
-  if (passOn.isDone === isFreeHolder(state)) return change(turn, { passOn: undefined });
+  if (passOn.isDone ? isFreeHolder(state) : !isFreeHolder(state) || passOn.until <= context.now)
+    return change(turn, { passOn: undefined });
   if (passOn.isDone || !isWholeRingMarked(context) || round?.command !== 'heartbeat') return;
   const hasAnswered =
     context.now - round.sentAt <= ANSWERED_MS && round.acked.includes(passOn.successor);

@@ -145,7 +145,7 @@ export interface TicketState extends DurableTicket {
   readonly revokeRequest: RevokeRequest | null;
   readonly copyRequests: readonly CopyRequest[];
   /** The site that gets the ticket when the resources have stopped for a move, or has got it (`pass-on.ts`). */
-  readonly passOn?: { readonly successor: MemberId; readonly isDone: boolean } | undefined;
+  readonly passOn?: PassOn | undefined;
   /** Elections lost or postponed in a row; the wait before the next one grows with them. */
   readonly failedElections: number;
   /** This holder is giving the ticket away, and waits until its cluster has stored the revoke. */
@@ -253,6 +253,10 @@ export interface Round {
   /** A quorum has acked, and the leader has reacted to it. */
   readonly isCounted: boolean;
 }
+
+export type PassOn =
+  | { readonly successor: MemberId; readonly isDone: false; readonly until: Instant }
+  | { readonly successor: MemberId; readonly isDone: true };
 
 export interface SilentMembers {
   readonly members: readonly MemberId[];

@@ -66,6 +66,19 @@ describe('the holder', () => {
     expect(stop(on)).toEqual([]);
   });
 
+  test('makes no plan at a Pacemaker site', () => {
+    expect(planning({ isGuarded: false }).state().passOn).toBeUndefined();
+  });
+
+  test('forgets a plan that no move repeats', () => {
+    const on = planning();
+    for (let count = 0; count < 125; count += 1) {
+      on.wait(500);
+      ackRound(on, [B, C]);
+    }
+    expect(on.state()).toMatchObject({ role: 'leader', passOn: undefined });
+  });
+
   test('forgets the plan when it loses the ticket', () => {
     const on = planning();
     on.wait(20_000);
