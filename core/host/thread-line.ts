@@ -101,8 +101,15 @@ export function openLine(end: LineEnd, side: 'main' | 'worker'): ThreadLine {
     remote: () => remoteOf(line),
     signOfLife: () => Atomics.load(end.counters, SIGNS),
     awaitSignOfLife: (last) => void Atomics.wait(end.counters, SIGNS, last),
-    fail: (thrown) => giveResult(line, { thrown }),
+    fail: (thrown) => giveResult(line, { thrown: asPlainError(thrown) }),
   };
+}
+
+/** Only an ordinary error keeps its text in another thread; a `DOMException` does not. */
+function asPlainError(thrown: unknown): Error {
+  const error = new Error(String(thrown));
+  if (thrown instanceof Error && thrown.stack !== undefined) error.stack = thrown.stack;
+  return error;
 }
 
 const remoteOf = <Calls extends Functions<Calls>>(line: Line): Remote<Calls> => ({

@@ -12,7 +12,6 @@ import type { Probe } from '../../ring/wire/probe.ts';
 import type { EventOrigin } from '../daemon-events.ts';
 import type { HandlerResults } from '../handler/handler-watch.ts';
 import type { DaemonSettings, Seat } from '../settings.ts';
-import type { SeenWitness } from '../witness/site-witnesses.ts';
 import type { MemberChanges } from './member-changes.ts';
 
 /** What the lease thread is started with. */
@@ -51,7 +50,9 @@ export interface MemberCalls {
   readonly prepareExit: () => Promise<void>;
   readonly followLocal: (local: DaemonSettings['local']) => void;
   readonly handlerResults: (runs: readonly HandlerRun[]) => HandlerResults;
-  readonly witness: (witness: RingMember) => SeenWitness | null;
+  readonly witness: (
+    witness: RingMember,
+  ) => { readonly seen: MemberChanges | null; readonly report: WitnessReport } | null;
   readonly hearOfWitness: (told: WitnessReport) => void;
 }
 

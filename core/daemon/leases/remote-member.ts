@@ -24,11 +24,8 @@ export interface RemoteMember extends MemberAccess {
 /** Call it once the member runs. */
 export function remoteMember(thread: LeaseThread, settings: DaemonSettings): RemoteMember {
   const { tell, ask, askNow } = thread.line.remote<MemberCalls>();
-  const { member, note } = memberCopy(thread, {
-    ...siteKeyOf(settings),
-    formatTime: localTimeText,
-    random: newRandom(),
-  });
+  const functions = { ...siteKeyOf(settings), formatTime: localTimeText, random: newRandom() };
+  const { member, note } = memberCopy(thread, functions);
   const changes = changeNotices();
   let onProbe: Parameters<MemberAccess['probes']['listen']>[0] = () => undefined;
   thread.line.serve<Pick<MainCalls, 'noteChange' | 'takeProbe'>>({
@@ -54,7 +51,10 @@ export function remoteMember(thread: LeaseThread, settings: DaemonSettings): Rem
     reload: (next, done) => void ask('reload', next).then(done),
     prepareExit: (done) => void ask('prepareExit').then(done),
     witnesses: {
-      of: (witness) => (isWitness(witness) ? askNow('witness', witness) : null),
+      of: (witness) => {
+        const known = isWitness(witness) ? askNow('witness', witness) : null;
+        return known && { ...known, seen: known.seen && applyChanges(null, known.seen, functions) };
+      },
       hear: (told) => tell('hearOfWitness', told),
     },
     handlerResults: (runs) => askNow('handlerResults', runs),

@@ -38,7 +38,10 @@ export function serveMember(
     prepareExit: promisify(running.prepareExit),
     followLocal: (local) => handlers.follow({ local }),
     handlerResults: (runs) => handlerResults(handlers.handlers, runs),
-    witness: witnesses.of,
+    witness: (witness) => {
+      const known = witnesses.of(witness);
+      return known && { ...known, seen: known.seen && followChanges(known.seen)(0) };
+    },
     hearOfWitness: witnesses.hear,
   });
   probes.listen((peer, probe) => tell('takeProbe', peer.member.id, probe));
