@@ -51,8 +51,9 @@ export function passOnIfStopped(turn: Turn): void {
   if (hasAnswered && context.stops?.hasStoppedForMove === true && context.isJournalUsable)
     return onHandOverRequest(turn, OWN_REQUEST, passOn.successor);
   // Earlier renewals keep that evidence recent, so that the end of the stop need not wait for a round trip.
+  // A handler would run for each of them, and might refuse a site in standby.
   const dueAt = later(after(context.now, 1), after(round.sentAt, ANSWERED_MS / 2));
-  if (state.nextRenewalAt !== null && context.isJournalUsable)
+  if (state.nextRenewalAt !== null && context.isJournalUsable && context.config.handler === null)
     change(turn, { nextRenewalAt: earlier(state.nextRenewalAt, dueAt) });
 }
 

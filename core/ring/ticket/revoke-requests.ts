@@ -54,7 +54,7 @@ export function onRevokeRequest(turn: Turn, request: number): void {
 export function onHandOverRequest(turn: Turn, request: number, successor: MemberId): void {
   const { state, context } = turn;
   if (state.passOn?.isDone === true && state.passOn.successor === successor)
-    return joinPassOn(turn, request);
+    return joinPassOn(turn, request, state.passOn.isStored);
   const holder = leaderShown(turn);
   const isHeld = context.config.mode === 'manual' || state.lease !== null;
   if (state.role === 'leader' && isHeld && state.sole === undefined)
@@ -69,18 +69,16 @@ export function onHandOverRequest(turn: Turn, request: number, successor: Member
 /** Whoever asks first, the successor need not wait for a grant if this site has stopped as the move has planned. */
 function beginHandOver(turn: Turn, request: number, successor: MemberId): void {
   if (turn.state.passOn?.successor === successor && turn.context.stops?.hasStoppedForMove === true)
-    change(turn, { passOn: { successor, isDone: true } });
+    change(turn, { passOn: { successor, isDone: true, isStored: false } });
   beginRevoke(turn, request, successor);
 }
 
 /** This site has begun the hand-over by itself. Unless a revoke has replaced that, the request gets its outcome. */
-function joinPassOn(turn: Turn, request: number): void {
+function joinPassOn(turn: Turn, request: number, isStored: boolean): void {
   const { revokeRequest, holder } = turn.state;
   if (revokeRequest?.id === OWN_REQUEST)
     return change(turn, { revokeRequest: { ...revokeRequest, id: request } });
-  const isHandedOver =
-    holder.kind === 'member' && (holder.isReleased || holder.id !== turn.context.self.id);
-  answer(turn, request, isHandedOver ? 'success' : 'failed', true);
+  answer(turn, request, isStored && holder.kind === 'member' ? 'success' : 'failed', true);
 }
 
 /** R25: no site holds the ticket, but it would fail over, so this member revokes it in the ring. */

@@ -121,10 +121,12 @@ export function onRevokeAck(turn: Turn, message: PeerMessage): void {
  * until all members have it.
  */
 export function settleRevoke(turn: Turn): void {
-  const { round, revokeRequest } = turn.state;
+  const { round, revokeRequest, passOn } = turn.state;
   if (round?.command !== 'revoke' || !round.isCounted || !turn.context.isJournalUsable) return;
   if (revokeRequest !== null) answerWith(turn, revokeRequest.id, outcomeOf(revokeRequest));
   change(turn, { revokeRequest: null });
+  if (passOn?.isDone === true && passOn.successor === round.successor)
+    change(turn, { passOn: { ...passOn, isStored: true } });
   if (isEveryoneIn(turn, round)) change(turn, { round: null });
 }
 

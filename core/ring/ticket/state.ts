@@ -256,7 +256,8 @@ export interface Round {
 
 export type PassOn =
   | { readonly successor: MemberId; readonly isDone: false; readonly until: Instant }
-  | { readonly successor: MemberId; readonly isDone: true };
+  /** `isStored`: a quorum has the hand-over on disk. */
+  | { readonly successor: MemberId; readonly isDone: true; readonly isStored: boolean };
 
 export interface SilentMembers {
   readonly members: readonly MemberId[];

@@ -50,6 +50,16 @@ describe('the holder', () => {
     ]);
   });
 
+  test('tells no revoke of success before a quorum has the hand-over', () => {
+    const on = planning();
+    stop(on);
+    on.give({ kind: 'revoke', request: 7, successor: B.id });
+    confirm(on);
+    expect(answersTo(8, on.give({ kind: 'revoke', request: 8, successor: B.id }))).toEqual([
+      'failed',
+    ]);
+  });
+
   test('keeps it if the successor has not answered', () => {
     expect(stop(planning({}, [C]), [C])).toEqual([]);
   });
