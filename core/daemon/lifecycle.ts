@@ -9,7 +9,6 @@ import { backgroundLogPath } from './process/background.ts';
 import { daemonEvents } from './daemon-events.ts';
 import { logStart, logTickets } from './daemon-log.ts';
 import { limitHeapGrowth } from './process/heap.ts';
-import { raisePriorityFor } from './process/priority.ts';
 import { heedHangUps } from './process/sighup.ts';
 import { leaveStep } from './process/leave-host.ts';
 import {
@@ -29,7 +28,6 @@ export async function serve(
 ): Promise<number> {
   showAsDaemon(lineOf(settings));
   limitHeapGrowth();
-  void raisePriorityFor(settings);
   const events = daemonEvents(settings, report !== null);
   const { log } = events;
   const messages = standIn?.messages ?? null;

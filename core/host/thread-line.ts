@@ -40,6 +40,8 @@ export interface Remote<Calls extends Functions<Calls>> {
 export interface ThreadLine extends Pick<LineEnd, 'mailbox'> {
   readonly serve: <Calls extends Functions<Calls>>(calls: Calls) => void;
   readonly remote: <Calls extends Functions<Calls>>() => Remote<Calls>;
+  /** True if a call of this thread may not have been taken yet. Any `askNow` ends that, because calls arrive in order. */
+  readonly hasCallsUnderWay: () => boolean;
   /** Changes whenever the main thread takes a call or makes one with `askNow`. */
   readonly signOfLife: () => number;
   /** Blocks the worker until `signOfLife` is another one. */
@@ -74,6 +76,7 @@ interface Line extends LineEnd {
   readonly unsent: (Call | Answer)[];
   timer: NodeJS.Timeout | null;
   lastAsked: number;
+  hasCallsUnderWay: boolean;
   failure: Outcome | null;
 }
 
@@ -87,6 +90,7 @@ export function openLine(end: LineEnd, side: 'main' | 'worker'): ThreadLine {
     unsent: [],
     timer: null,
     lastAsked: 0,
+    hasCallsUnderWay: false,
     failure: null,
   };
   end.port.on('message', (messages: readonly (Call | Answer)[]) => {
@@ -99,6 +103,7 @@ export function openLine(end: LineEnd, side: 'main' | 'worker'): ThreadLine {
       for (const [name, call] of Object.entries(calls)) line.served.set(name, call);
     },
     remote: () => remoteOf(line),
+    hasCallsUnderWay: () => line.hasCallsUnderWay,
     signOfLife: () => Atomics.load(end.counters, SIGNS),
     awaitSignOfLife: (last) => void Atomics.wait(end.counters, SIGNS, last),
     fail: (thrown) => giveResult(line, { thrown: asPlainError(thrown) }),
@@ -128,6 +133,7 @@ const remoteOf = <Calls extends Functions<Calls>>(line: Line): Remote<Calls> => 
     assert(line.isMain, 'only the main thread waits for the other one');
     send(line, { name, args, answer: 'now' });
     count(line, SIGNS);
+    line.hasCallsUnderWay = false;
     return awaitResult(line) as ReturnType<Calls[typeof name]>;
   },
 });
@@ -135,6 +141,7 @@ const remoteOf = <Calls extends Functions<Calls>>(line: Line): Remote<Calls> => 
 function send(line: Line, ...messages: readonly (Call | Answer)[]): void {
   if (line.timer !== null) clearTimeout(line.timer);
   line.timer = null;
+  line.hasCallsUnderWay ||= messages.some((one) => 'name' in one);
   line.port.postMessage([...line.unsent.splice(0), ...messages]);
 }
 

@@ -47,15 +47,14 @@ async function begin(ring: ServiceRing, carrier: number, to: number): Promise<Be
 const look = (ring: ServiceRing, { carrier, id }: Begun) =>
   ring.get<OperationDocument>(carrier, `/operations/${id}`);
 
-/** False: the step was over before anybody has seen it, or never came. */
+/** The sites take the revoke and the grant by themselves, so the move may show both only with the next step. False: it has ended. */
 async function isSeenAt(ring: ServiceRing, begun: Begun, step: MoveStepDocument['step']) {
   const passed = await waitUntil(
     `the move to be at ${step}`,
     async () => {
       const { state, steps = [] } = await look(ring, begun);
-      const isThere = steps.at(-1)?.step === step && state === 'under-way';
-      const isPast = state === 'ended' || steps.some((one) => one.step === step);
-      return isThere || isPast ? { isThere } : null;
+      const isThere = state === 'under-way' && steps.some((one) => one.step === step);
+      return isThere || state === 'ended' ? { isThere } : null;
     },
     { ...PATIENT, everyMs: 10 },
   );

@@ -53,15 +53,15 @@ export async function requestChangeAt(
 
 const NAME_MS = 2000;
 
-/** Tells a site of a move where the ticket goes, and who has asked for that. False: it may not have heard. */
+/** Tells a site of a move where the ticket goes, and who has asked for that. */
 export async function expectMoveAt(
   settings: ChangeSettings,
   move: { readonly ticket: string; readonly successor: string; readonly user: string },
   site: RingMember,
-): Promise<boolean> {
+): Promise<void> {
   const request = { command: 'expect-move', from: settings.self.id, ...move } as const;
   const ways = { dial: settings.dial, requestTimeoutMs: NAME_MS };
-  return (await requestText(request, reachable(settings, site), ways)).isDone;
+  await requestText(request, reachable(settings, site), ways);
 }
 
 /** For a move: makes the site stop all resources of a ticket that it holds, or start them again. */

@@ -64,7 +64,7 @@ export function remoteMember(thread: LeaseThread, settings: DaemonSettings): Rem
 
 /**
  * A snapshot that is never out of date. The first read in each synchronous run of code fetches what has changed, so that code sees
- * what it would see if the member ran in this thread. While nobody reads it, it costs nothing.
+ * what it would see if the member ran in this thread, including the effect of its own calls. While nobody reads it, it costs nothing.
  */
 function memberCopy(
   { line, version }: LeaseThread,
@@ -81,11 +81,11 @@ function memberCopy(
   const check = (): void => {
     isChecked = true;
     queueMicrotask(() => (isChecked = false));
-    if (Atomics.load(version, 0) !== knownVersion) fetch(copy, null);
+    if (line.hasCallsUnderWay() || Atomics.load(version, 0) !== knownVersion) fetch(copy, null);
   };
   const member = new Proxy(copy, {
     get: (_, key): unknown => {
-      if (!isChecked) check();
+      if (!isChecked || line.hasCallsUnderWay()) check();
       return Reflect.get(copy, key);
     },
     set: () => {

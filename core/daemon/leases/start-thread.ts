@@ -4,6 +4,7 @@ import { SHARE_ENV, Worker } from 'node:worker_threads';
 import { newLine, openLine, type ThreadLine } from '../../host/thread-line.ts';
 import type { OwnReport } from '../../ring/member/ports.ts';
 import type { DaemonEvents } from '../daemon-events.ts';
+import { raisePriorityFor } from '../process/priority.ts';
 import { programFolder } from '../process/program.ts';
 import type { DaemonSettings } from '../settings.ts';
 import type { MainCalls, ThreadStart } from './calls.ts';
@@ -35,6 +36,8 @@ export function startLeaseThread({ file, settings, events, report }: ThreadOptio
     env: SHARE_ENV,
     trackUnmanagedFds: false,
   });
+  // Only now, because a new thread does not inherit the priority.
+  void raisePriorityFor(settings);
   const line = openLine(own, 'main');
   line.serve<MainCalls>({
     log: events.writeEarlier,

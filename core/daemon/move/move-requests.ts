@@ -14,12 +14,11 @@ export const moveRequests =
   async (change, { ticket, user, successor, isUnlessRevoked, passesOn }, site) => {
     if (change === 'standby' || change === 'unstandby') {
       const isOn = change === 'standby';
-      const expectAt = (at: RingMember): Promise<boolean> =>
+      const expectAt = (at: RingMember): Promise<void> =>
         expectMoveAt(settings, { ticket, user, successor: successor.address.text }, at);
-      const isExpected = isOn && passesOn && expectAt(successor);
       const told = await requestStandbyAt(settings, { ticket, isOn }, site);
-      // Each standby ends the last plan. If this request fails, the move asks for the revoke itself.
-      if (told.isDone && (await isExpected)) await expectAt(site);
+      // Each standby ends the last plan. If these requests fail, the move asks for the revoke itself.
+      if (told.isDone && isOn && passesOn) await Promise.all([successor, site].map(expectAt));
       return { isDone: told.isDone, wasIdle: false, comment: told.comment ?? '' };
     }
     const ofMove =
