@@ -4,7 +4,7 @@
  * Those requests still follow, and only confirm the result.
  */
 import type { MemberId } from '../../base/address.ts';
-import { after, earlier, later } from '../../base/instant.ts';
+import { after, earlier, later, type Instant } from '../../base/instant.ts';
 import { onGrantRequest } from './grant.ts';
 import type { PeerMessage } from './input.ts';
 import { OWN_REQUEST } from './requests.ts';
@@ -50,9 +50,16 @@ export function passOnIfStopped(turn: Turn): void {
     context.now - round.sentAt <= ANSWERED_MS && round.acked.includes(passOn.successor);
   if (hasAnswered && context.stops?.hasStoppedForMove === true && context.isJournalUsable)
     return onHandOverRequest(turn, OWN_REQUEST, passOn.successor);
-  // Earlier renewals keep that evidence recent, so that the end of the stop need not wait for a round trip.
-  // A handler would run for each of them, and might refuse a site in standby.
-  const dueAt = later(after(context.now, 1), after(round.sentAt, ANSWERED_MS / 2));
+  renewSoon(turn, round.sentAt);
+}
+
+/**
+ * Keeps the answer of the successor recent, so that the end of the stop need not wait for a round trip. A handler would run for each
+ * of these renewals, and might refuse a site in standby.
+ */
+function renewSoon(turn: Turn, lastSentAt: Instant): void {
+  const { state, context } = turn;
+  const dueAt = later(after(context.now, 1), after(lastSentAt, ANSWERED_MS / 2));
   if (state.nextRenewalAt !== null && context.isJournalUsable && context.config.handler === null)
     change(turn, { nextRenewalAt: earlier(state.nextRenewalAt, dueAt) });
 }
