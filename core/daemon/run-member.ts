@@ -85,7 +85,7 @@ export interface RunOptions extends Pick<WitnessLoop, 'openWitness'> {
   readonly bootId: string | null;
   /** Calls back after this time; the simulator uses its own clock. */
   readonly defer: Defer;
-  /** Called whenever the member changes, before any port is told about that. */
+  /** Called whenever the member changes, before any port is called. */
   readonly onInput?: (() => void) | undefined;
 }
 

@@ -26,7 +26,7 @@ export const executedOnce: CheckerKind = {
     const open = new Map<string, Map<number, Open>>();
     /** What each site has stood for, or revoked, in which term and which round: repeats are no second time. */
     const done = new Set<string>();
-    const expectingMove = new Set<string>();
+    const [expectingMove, passedTo] = [new Set<string>(), new Set<string>()];
     const openAt = (host: string, ticket: string): Map<number, Open> => {
       const key = `${host} ${ticket}`;
       const found = open.get(key) ?? new Map<number, Open>();
@@ -51,6 +51,8 @@ export const executedOnce: CheckerKind = {
       const verb = event === 'grant-requested' ? 'grant' : 'revoke';
       if (verb === 'revoke' && !expectingMove.delete(`${host} ${ticket}`))
         report(`${host} passes ${ticket} on, although no move has asked for that`);
+      if (verb === 'grant' && !passedTo.delete(`${host} ${ticket}`))
+        report(`${host} takes ${ticket}, although no site has passed it on`);
       const untilMs = nowMs() + (patienceMs.get(ticket) ?? 0);
       openAt(host, ticket).set(OWN_REQUEST, { verb, untilMs });
     };
@@ -93,6 +95,10 @@ export const executedOnce: CheckerKind = {
             break;
           case 'answered':
             if (seen.isFinal) onEnd(seen, seen.result === 'pending');
+            break;
+          case 'arrived':
+            if (seen.message.command === 'revoke' && seen.message.result === 'pending')
+              passedTo.add(`${seen.host} ${seen.message.ticket}`);
             break;
           case 'logged':
             onLogged(seen.host, seen.event);
