@@ -46,8 +46,8 @@ export interface ThreadLine extends Pick<LineEnd, 'mailbox'> {
   readonly signOfLife: () => number;
   /** Blocks the worker until `signOfLife` is another one. */
   readonly awaitSignOfLife: (last: number) => void;
-  /** The worker is about to end with this error, so the main thread must not wait for it. */
-  readonly fail: (thrown: unknown) => void;
+  /** Ends the worker with this error, and keeps the main thread from waiting for it. */
+  readonly fail: (thrown: unknown) => never;
 }
 
 const RESULTS = 0;
@@ -106,7 +106,11 @@ export function openLine(end: LineEnd, side: 'main' | 'worker'): ThreadLine {
     hasCallsUnderWay: () => line.hasCallsUnderWay,
     signOfLife: () => Atomics.load(end.counters, SIGNS),
     awaitSignOfLife: (last) => void Atomics.wait(end.counters, SIGNS, last),
-    fail: (thrown) => giveResult(line, { thrown: asPlainError(thrown) }),
+    fail: (thrown) => {
+      const error = asPlainError(thrown);
+      giveResult(line, { thrown: error });
+      throw error;
+    },
   };
 }
 

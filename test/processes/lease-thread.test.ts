@@ -92,8 +92,9 @@ describeWith(['linux', 'geobooth-build'], 'a blocked main thread', () => {
 });
 
 describeWith(['linux', 'geobooth-build'], 'a bug in the lease thread', () => {
+  // Node itself does not pass the text of such an error on to the main thread.
   const bug = `if (!require('node:worker_threads').isMainThread) setInterval(() => {
-    if (require('node:fs').existsSync(__filename + '.fail')) throw new Error('planted bug');
+    if (require('node:fs').existsSync(__filename + '.fail')) throw new DOMException('planted bug');
   }, 50).unref();`;
 
   test('ends the daemon, so that another site takes over', () =>

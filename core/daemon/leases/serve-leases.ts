@@ -43,7 +43,7 @@ interface Thread extends ThreadStart {
 export function serveLeases(role: LeaseRole): void {
   const thread = newThread(workerData as ThreadStart);
   const { settings, line, main, clock, log, closers } = thread;
-  process.on('uncaughtExceptionMonitor', line.fail);
+  process.on('uncaughtException', line.fail);
   watchMainThread(thread);
   line.serve<StartCalls>({
     openJournal: async () => {

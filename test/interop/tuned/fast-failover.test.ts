@@ -120,7 +120,8 @@ describeWith(needsWithDisks, 'fast failovers and moves', () => {
     expect(
       new Set((await hosts.say(one, 'ps -o ni= -C postgres,geobooth-keeper')).split(/\s+/)),
     ).toEqual(new Set(['0']));
-    expect(Number(await hosts.say(one, 'ps -o ni= -C boothd'))).toBeLessThan(0);
+    const ofThreads = (await hosts.say(one, 'ps -L -o ni= -C boothd')).split(/\s+/).map(Number);
+    expect(Math.max(...ofThreads)).toBeLessThan(0);
   });
 
   test('a holder that only sends is replaced without a loss', async () => {

@@ -52,6 +52,19 @@ export const handOverMutants: readonly Mutant[] = [
     search: { faults: 3, kinds: ['older', 'move', 'cut'] },
   },
   {
+    name: 'pass-on-is-a-revoke',
+    rule: 'R25',
+    recreates: 'a holder that passes the ticket on by itself names no successor',
+    edits: [
+      edit(
+        'ring/ticket/revoke-requests',
+        '  beginRevoke(turn, request, successor);',
+        '  beginRevoke(turn, request, request === OWN_REQUEST ? undefined : successor);',
+      ),
+    ],
+    search: { faults: 2, kinds: ['pass-on', 'cut'] },
+  },
+  {
     name: 'hand-over-undoes-a-revoke',
     rule: 'R25',
     recreates: "voters take the grant of a move for an operator's grant",
