@@ -108,6 +108,9 @@ function stepsOf(move: HistoryRecord, changes: readonly HolderChange[]): readonl
   return isSplit ? [before, found] : [found];
 }
 
+/** The member that runs a move records its user without a host, but learns of some steps from the sites, which add it. */
+const withoutHost = (user: string): string => user.replace(/ at \S+$/, '');
+
 /** The way to the target and the way back, as far as they took place. */
 function failedSteps(
   move: HistoryRecord,
@@ -122,7 +125,7 @@ function failedSteps(
     change?.kind === 'move' &&
     recordIn(change, 'move') === undefined &&
     change.asker.kind === kind &&
-    change.asker.user === user;
+    withoutHost(change.asker.user) === withoutHost(user);
   const [before, last] = [changes[end - 1], changes[end]];
   // If the target dies, the ticket returns by a failover.
   const isTakenBack = last?.kind === 'takeover' && last.from === move.site && isOwn(before);

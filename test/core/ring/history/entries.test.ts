@@ -143,6 +143,18 @@ test.each<[string, Row[], string[]]>([
     ],
   ],
   [
+    'a move that returns, at the member that runs it',
+    [
+      ...move(10, 'AB', `${ROOT} at C`).slice(0, 3),
+      ...move(13, 'BA', ROOT, 3).slice(1, 3),
+      up(16, 'A', 6, { term: 3 }),
+      ended(17, 'A to B', 'not moved, db is at A again', BACK),
+    ],
+    [
+      '10! db: the move from A to B by root has failed; down for 6.0 s: not moved, db is at A again',
+    ],
+  ],
+  [
     'a move whose target dies',
     [
       ...move(10, 'AB', ROOT).slice(0, 3),
