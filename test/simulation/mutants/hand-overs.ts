@@ -19,6 +19,7 @@ export const handOverMutants: readonly Mutant[] = [
         'successor: undefined',
       ),
       edit('ring/report/own-report', 'handsOver: true,', ''),
+      edit('ring/report/own-report', 'passesOn: true,', ''),
     ],
     ...caughtIn('move-loses-its-driver'),
   },

@@ -374,7 +374,7 @@ export const leaseMutants: readonly Mutant[] = [
     name: 'one-commit-at-a-time',
     rule: 'R13',
     recreates:
-      'writes of all tickets wait for each other, so that a slow one costs another its lease',
+      'writes of all tickets wait for each other, so that a slow one delays the revoke of another',
     edits: [
       {
         file: 'core/daemon/run-member.ts',
@@ -392,7 +392,6 @@ export const leaseMutants: readonly Mutant[] = [
     scenarios: ['sick-ticket'],
     seeds: 5,
     theme: 'sick-ticket',
-    checkers: ['lease-end'],
   },
   {
     name: 'grant-without-a-deadline',

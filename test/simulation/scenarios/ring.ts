@@ -225,7 +225,8 @@ export const ringScenarios: readonly Scenario[] = [
   },
   {
     name: 'sick-ticket',
-    story: "A renews two tickets; writing one of them takes A's cluster longer than a lease.",
+    story:
+      "Both tickets of A are revoked; writing one of them takes A's cluster longer than a lease.",
     plan: planOf({
       others: ['web'],
       items: [
@@ -239,6 +240,8 @@ export const ringScenarios: readonly Scenario[] = [
           ticket: 'web',
           forMs: 20_000,
         },
+        revoke('A', 26_000, 'web'),
+        revoke('A', 28_000),
       ],
     }),
   },
