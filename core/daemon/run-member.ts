@@ -174,7 +174,8 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
 function react(loop: Loop, input: (moment: Moment) => readonly MemberEffect[]): void {
   if (loop.isStopped) return;
   loop.options.onInput?.();
-  const { clock } = loop.options.ports;
+  const { clock, isBusy } = loop.options.ports;
+  loop.member.isBusy = loop.member.isGuarded && isBusy?.() === true;
   const moment: Moment = { now: clock.now(), epochMs: clock.epochMs() };
   perform(loop, onAlarm(loop.member, moment));
   flushCommits(loop);

@@ -4,6 +4,7 @@
  */
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { assert } from '../base/assert.ts';
+import { secondsText } from '../base/span.ts';
 
 export interface LineEnd {
   readonly port: MessagePort;
@@ -53,6 +54,10 @@ export interface ThreadLine extends Pick<LineEnd, 'mailbox'> {
 const RESULTS = 0;
 const SIGNS = 1;
 const SOON_MS = 1000;
+/** Ten times as long as the plan for the largest cluster takes. */
+export const THREAD_HANG_MS = 60_000;
+/** Waits are counted instead of time, because a pause of the whole process is no hang of one thread. */
+const WAIT_MS = 1000;
 
 /** The end of the main thread, and that of the worker. */
 export function newLine(): readonly [LineEnd, LineEnd] {
@@ -169,18 +174,22 @@ function giveResult(line: Line, outcome: Outcome): void {
   count(line, RESULTS);
 }
 
+/** A worker that hangs, or that Node has ended for lack of memory, must not keep the process alive. */
 function awaitResult(line: Line): unknown {
-  for (;;) {
+  for (let waits = 0; waits < THREAD_HANG_MS / WAIT_MS; waits += 1) {
     const given = Atomics.load(line.counters, RESULTS);
     const outcome =
       line.failure ?? (receiveMessageOnPort(line.results)?.message as Outcome | undefined);
-    if (outcome === undefined) Atomics.wait(line.counters, RESULTS, given);
+    if (outcome === undefined) Atomics.wait(line.counters, RESULTS, given, WAIT_MS);
     else if ('value' in outcome) return outcome.value;
     else {
       line.failure = outcome;
       throw outcome.thrown;
     }
   }
+  const thrown = new Error(`a worker thread has not responded for ${secondsText(THREAD_HANG_MS)}`);
+  line.failure = { thrown };
+  throw thrown;
 }
 
 function count({ counters }: Line, index: number): void {

@@ -11,8 +11,8 @@ export function ail(host: Host, ailment: Ailment): () => void {
   };
 }
 
-export function blockMainThread(host: Host): () => void {
-  const end = ail(host, { isMainThreadBusy: true });
+export function blockMainThread(host: Host, nowMs: number): () => void {
+  const end = ail(host, { busySinceMs: nowMs });
   return () => {
     end();
     host.embedded?.catchUp();

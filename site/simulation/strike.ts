@@ -110,7 +110,7 @@ function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
     case 'lost-guard':
       return host.embedded?.loseGuard() ?? (() => undefined);
     case 'busy-main-thread':
-      return blockMainThread(host);
+      return blockMainThread(host, ring.time.nowMs());
     case 'other-node':
       return moveDaemon(ring, host, fault.isPlanned === true);
     case 'wall-step':

@@ -1,7 +1,7 @@
 /** The lease thread renews without the main thread, but not for ever. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { MAIN_THREAD_HANG_MS } from '../../core/daemon/leases/watch-main-thread.ts';
+import { THREAD_HANG_MS } from '../../core/host/thread-line.ts';
 import { BUSY_MODULE } from '../support/busy-main-thread.ts';
 import { parentOf, signalProcess } from '../support/process-tree.ts';
 import { describeWith } from '../support/requirements.ts';
@@ -42,7 +42,7 @@ const errorsAt = (ring: Ring) =>
     .filter(({ level }) => level === 'error');
 
 const scenario = (name: string, run: (ring: ServiceRing) => Promise<void>) =>
-  test.concurrent(name, () => play(plan, run), 3 * MAIN_THREAD_HANG_MS);
+  test.concurrent(name, () => play(plan, run), 3 * THREAD_HANG_MS);
 
 describeWith(['linux', 'geobooth-build'], 'a blocked main thread', () => {
   scenario('at every member stops nothing', async (ring) => {
@@ -78,8 +78,8 @@ describeWith(['linux', 'geobooth-build'], 'a blocked main thread', () => {
     'costs the ticket after a minute, and the member returns with the thread',
     async (ring) => {
       const [end, sinceMs] = [await block(ring, 1), Date.now()];
-      await ring.member(1).waitForEvent('daemon-hangs', { timeoutMs: 2 * MAIN_THREAD_HANG_MS });
-      expect(Date.now() - sinceMs).toBeGreaterThan(MAIN_THREAD_HANG_MS - 1000);
+      await ring.member(1).waitForEvent('daemon-hangs', { timeoutMs: 2 * THREAD_HANG_MS });
+      expect(Date.now() - sinceMs).toBeGreaterThan(THREAD_HANG_MS - 1000);
       expect(ring.actions(1)).toEqual(started);
       await ring.untilRunning(2);
       expect(ring.actions(1)).toEqual(stopped);
@@ -105,4 +105,22 @@ describeWith(['linux', 'geobooth-build'], 'a bug in the lease thread', () => {
       await ring.untilRunning(2);
       expect(ring.actions(1)).toEqual(stopped);
     }));
+});
+
+describeWith(['linux', 'geobooth-build'], 'a lease thread that hangs', () => {
+  const hang = `if (!require('node:worker_threads').isMainThread) setInterval(() => {
+    if (require('node:fs').existsSync(__filename + '.hang')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  }, 50).unref();`;
+
+  test.concurrent(
+    'costs the ticket, and ends the daemon after a minute',
+    () =>
+      play({ ...plan, prepare: loading(hang) }, async (ring) => {
+        writeFileSync(`${moduleOf(ring, 1)}.hang`, '');
+        await ring.untilRunning(2);
+        expect(ring.actions(1)).toEqual(stopped);
+        expect(await ring.member(1).ended).toMatchObject({ code: 1 });
+      }),
+    3 * THREAD_HANG_MS,
+  );
 });

@@ -44,7 +44,7 @@ export function serveLeases(role: LeaseRole): void {
   const thread = newThread(workerData as ThreadStart);
   const { settings, line, main, clock, log, closers } = thread;
   process.on('uncaughtException', line.fail);
-  watchMainThread(thread);
+  const isBusy = watchMainThread(thread);
   line.serve<StartCalls>({
     openJournal: async () => {
       const onFlush = (tookMs: number): void => main.tellSoon('noteFlush', tookMs);
@@ -70,7 +70,7 @@ export function serveLeases(role: LeaseRole): void {
       const seat = cluster.value?.seat;
       return ok(seat === undefined ? null : { isOwn: seat.isOwn });
     },
-    startMember: () => start(thread),
+    startMember: () => start(thread, isBusy),
     close: async (part) => void (await closers.get(part)?.()),
     noteFitness: (unfit) => thread.onFitness((thread.unfit = unfit)),
   });
@@ -103,7 +103,7 @@ function newThread(given: ThreadStart): Thread {
   return thread;
 }
 
-async function start(thread: Thread): ReturnType<StartCalls['startMember']> {
+async function start(thread: Thread, isBusy: () => boolean): ReturnType<StartCalls['startMember']> {
   const { settings, memory, sockets, cluster, clock, log, closers } = thread;
   assert(memory !== null && sockets !== null, 'journal and sockets are opened before the member');
   const { datagrams, clients, servesSince } = sockets;
@@ -123,7 +123,16 @@ async function start(thread: Thread): ReturnType<StartCalls['startMember']> {
     servesSince,
     openWitness: witnesses.open,
     onInput: noteChange,
-    ports: { clock, datagrams, clients, handlers: handlers.handlers, report, log, onFitness },
+    ports: {
+      clock,
+      datagrams,
+      clients,
+      handlers: handlers.handlers,
+      report,
+      log,
+      onFitness,
+      isBusy,
+    },
   });
   if (!started.ok) return started;
   const { running, close } = started.value;

@@ -146,6 +146,8 @@ export interface Member {
   readonly flushesMs: number[];
   /** Why the health checks of this host let it take no ticket; null: they do, or there are none. */
   unfit: string | null;
+  /** The cluster is embedded, and the main thread does not run it at the moment (`ticket/busy-site.ts`). */
+  isBusy: boolean;
   /** Tickets for which this site lets others stand for election first. */
   yielded: ReadonlySet<string>;
   /** What this member shows of itself in each message. */
@@ -199,6 +201,7 @@ export function createMember(setup: MemberSetup, known: MemberLists | null = nul
     isGuarded: false,
     flushesMs: [],
     unfit: null,
+    isBusy: false,
     yielded: new Set(),
     senderInfo: { list: UNSURE_LIST, otherList: 0, start: 0, run: 0 },
     nextRequest: 1,

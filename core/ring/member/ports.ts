@@ -181,6 +181,8 @@ export interface Log {
   write(event: LogEvent): void;
 }
 
+export const BUSY_AFTER_MS = 2000;
+
 export interface MemberPorts {
   readonly clock: Clock;
   readonly random: Random;
@@ -194,6 +196,8 @@ export interface MemberPorts {
   readonly report?: OwnReport;
   /** Calls the listener now and after each change with the reason why this site shall take no ticket; null: none. */
   readonly onFitness?: (listener: (unfit: string | null) => void) => void;
+  /** The main thread has not responded for `BUSY_AFTER_MS`. Absent: the member has no thread of its own. */
+  readonly isBusy?: () => boolean;
   /** Keeps `Member.revokeCostMs` for the next start. */
   readonly keepRevokeCost?: (costMs: number) => void;
   readonly log: Log;

@@ -184,6 +184,7 @@ export function contextOf(
     ticketCount: member.tickets.size,
     stops: stopsOf(member, slot.config.name),
     unfit: member.unfit,
+    isBusy: member.isBusy,
     isYielding: member.yielded.has(slot.config.name),
     isGuarded: member.isGuarded,
   };

@@ -67,8 +67,14 @@ export function stopAtTarget(before: MoveState, facts: MoveFacts): Decision {
 
 /** Revokes the ticket at the target, so that home can get it. */
 export function revokeAtTarget(state: MoveState, facts: MoveFacts): Decision {
-  const { answer, nowMs } = facts;
-  if (answer === null) return isLate(state, facts) ? lookLater(state, facts) : stay(state);
+  const { answer, holder, nowMs } = facts;
+  // A target that is dead never answers, and the ring takes the ticket from it.
+  const isGone =
+    holder.kind === 'site' && holder.address !== state.order.to && holder.term > state.heldTerm;
+  if (answer === null)
+    return isGone || isLate(state, facts)
+      ? lookLater({ ...state, asked: null }, facts)
+      : stay(state);
   if (answer.isDone || answer.wasIdle) {
     return stay(enter(state, { kind: 'drain', site: 'to', ranAtMs: nowMs }, facts));
   }

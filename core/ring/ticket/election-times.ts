@@ -107,7 +107,7 @@ function headStartMs(state: TicketState, context: TicketContext): number {
   return near.filter((id) => !isBehind(state.copies, id)).length > 1 ? HEAD_START_MS : 0;
 }
 
-const turnMs = ({ expireMs, timeoutMs }: TicketContext['config']): number =>
+export const turnMs = ({ expireMs, timeoutMs }: TicketContext['config']): number =>
   Math.ceil(expireMs * MAX_DRIFT) + TIMEOUTS_IDLE * timeoutMs;
 
 /** The longest time from the last renewal until a site without any other wait stands for election. */

@@ -105,6 +105,8 @@ function findObstacle(turn: Turn, reason: Reason): Postponement | null {
   const binding = bindingPromise(state, context.self.id, now);
   if (binding !== null) return { retryAt: binding.until, message: null };
   if (state.handler !== null) return { retryAt: soon, message: null };
+  if (context.isBusy && state.lease === null)
+    return { retryAt: soon, message: 'no election: this daemon is too busy to start a service' };
   // Neither an operator's grant nor a holder that restarts within its lease takes anything over.
   if (state.lease !== null || (reason === 'admin' && state.grantRequest?.isUnlessRevoked !== true))
     return null;

@@ -11,6 +11,7 @@ import {
   isWholeRingMarked,
   nameOf,
   type Turn,
+  answerWith,
   change,
   persist,
   persistRenewal,
@@ -27,7 +28,8 @@ import { lastLedTerm, neededStopMs } from './gate.ts';
 import { isEveryoneIn, isOnlyRenewing, needsUpdates, recordAck, startRound } from './round.ts';
 import { refreshCommit, tryCommitGrant } from './commit-to-cluster.ts';
 import { stopBefore, beginStopAt } from './stop-in-time.ts';
-import { jitterMs } from './election-times.ts';
+import { electionAfterLoss, jitterMs, turnMs } from './election-times.ts';
+import { successorOf } from './successor.ts';
 
 /** A manual ticket has no lease; its holder repeats its claim this often. */
 const MANUAL_RENEWAL_MS = 60_000;
@@ -221,6 +223,21 @@ export function giveUpLeadership(turn: Turn): void {
   });
   dropOwnPromise(turn);
   persist(turn);
+}
+
+/**
+ * R25: the successor of a hand-over gets no second try before the other sites have had their turn. If its heartbeats are only late, as on a
+ * slow disk, each try would renew the promises to it, and the former holder could never take the ticket back.
+ */
+export function giveUpSuccession(turn: Turn): void {
+  const { state, context } = turn;
+  const { grantRequest, holder } = state;
+  if (successorOf(holder) !== context.self.id || grantRequest?.isHandedOver === false) return;
+  if (grantRequest !== null)
+    answerWith(turn, grantRequest.id, { result: 'failed', isFinal: true, reason: 'reacquire' });
+  const { config, now } = context;
+  const at = electionAfterLoss(now, context, config.expireMs + turnMs(config));
+  change(turn, { grantRequest: null, plannedElection: { at, reason: 'reacquire' } });
 }
 
 /** While an operator's grant is under way every election is for that grant. */

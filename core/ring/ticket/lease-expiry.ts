@@ -111,7 +111,8 @@ const NO_QUORUM = 'no quorum renewed the lease of this site';
 
 function whyNotRenewed({ state, context }: Turn, lateMs: number): string {
   if (!context.isJournalUsable) return 'this site could not write its journal to its disk';
-  if (lateMs > context.config.timeoutMs) return 'the daemon of this site was paused or too busy';
+  if (lateMs > context.config.timeoutMs || (context.isBusy && state.commit.isInFlight))
+    return 'the daemon of this site was paused or too busy';
   return state.handler?.purpose === 'renewal'
     ? 'the before-acquire-handler of this site did not finish'
     : NO_QUORUM;

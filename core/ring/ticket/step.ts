@@ -7,6 +7,7 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { unreachable } from '../../base/assert.ts';
 import { hearAgain } from './after-loss.ts';
+import { keepSilentIfBusy } from './busy-site.ts';
 import { hearFloor } from './floor.ts';
 import { prepareExit, isExitNotice, takeLongLease } from './planned-exit.ts';
 import { hearRollCall } from './roll-call.ts';
@@ -90,6 +91,7 @@ function run(state: TicketState, input: TicketInput, context: TicketContext): Tu
   passOnIfStopped(turn);
   settleCopyRequests(turn);
   declare(turn);
+  keepSilentIfBusy(turn);
   tellChange(turn, state);
   assertSound(wordBefore(state, input), turn.state, context);
   return turn;

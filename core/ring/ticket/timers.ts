@@ -10,7 +10,13 @@ import { callAt, callSites } from './call-for-takeover.ts';
 import { isQuorum } from './quorum.ts';
 import { evaluateElection, resendVoteRequest, standForElection } from './election.ts';
 import { giveUpGrant, grantEndsAt } from './grant.ts';
-import { countAlone, giveUpLeadership, renew, sendHeartbeat } from './leader-renewal.ts';
+import {
+  countAlone,
+  giveUpLeadership,
+  giveUpSuccession,
+  renew,
+  sendHeartbeat,
+} from './leader-renewal.ts';
 import { askHolderAgain } from './lost-journal.ts';
 import { surrenderAt } from './lease-times.ts';
 import { stopBeforeTheEnd, surrenderExpiredLease } from './lease-expiry.ts';
@@ -135,7 +141,10 @@ function repeatRound(turn: Turn): void {
   if (round.command === 'heartbeat' && role === 'leader' && !round.isCounted) {
     // With a revoke under way this site must stay leader, so that it can revoke this term in the ring.
     const isForNothing = lease === null && revokeRequest === null;
-    if (isForNothing) return giveUpLeadership(turn);
+    if (isForNothing) {
+      giveUpLeadership(turn);
+      return giveUpSuccession(turn);
+    }
     if (grantRequest !== null) answer(turn, grantRequest.id, 'more', false);
     sendHeartbeat(turn);
   } else change(turn, { round: { ...round, isCounted: true, resendsLeft: 0 } });

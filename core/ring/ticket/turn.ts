@@ -163,6 +163,8 @@ export interface TicketContext {
   readonly stops: TicketStops | null;
   /** Why the health checks of this host let it take no ticket by itself; null: they do. */
   readonly unfit: string | null;
+  /** See `Member.isBusy`. */
+  readonly isBusy: boolean;
   /** Another site would run more of the service than this one. */
   readonly isYielding: boolean;
   /** A guard ends the resources on time without a write to the cluster, which a short lease requires (R24). */

@@ -98,7 +98,7 @@ function brokenPathFinding(
     return finding(
       'report-missing',
       address,
-      `${address} runs, but its report does not arrive; if that lasts, the network may drop large packets, so check its MTU with ${fullSizePing(address)}`,
+      `${address} runs, but its report does not arrive; if that lasts, its daemon hangs or the network drops large packets, so read its log, and check the MTU with ${fullSizePing(address)}`,
     );
   const isOneWay =
     code === 'no-connection' &&

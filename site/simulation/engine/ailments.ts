@@ -18,7 +18,8 @@ export interface Ailment {
   readonly handlerCode?: number;
   readonly handlerMs?: number;
   readonly trouble?: ClusterTrouble;
-  readonly isMainThreadBusy?: boolean;
+  /** The true time since which the main thread of the daemon does nothing. */
+  readonly busySinceMs?: number;
 }
 
 export interface AilingHost {
@@ -52,11 +53,14 @@ export function commitFailure(host: AilingHost, ticket: string): 'none' | 'befor
   return 'none';
 }
 
-export const hasAilment = (
-  host: AilingHost,
-  field: 'isDiskFull' | 'isDiskFailing' | 'isMainThreadBusy',
-): boolean =>
+export const hasAilment = (host: AilingHost, field: 'isDiskFull' | 'isDiskFailing'): boolean =>
   host.ailments.size > 0 && [...host.ailments].some((ailment) => ailment[field] === true);
 
 export const troubleOf = ({ ailments }: AilingHost): ClusterTrouble | null =>
   [...ailments].find(({ trouble }) => trouble !== undefined)?.trouble ?? null;
+
+/** Infinity: the main thread is free. */
+export const busySinceMs = ({ ailments }: AilingHost): number =>
+  ailments.size === 0
+    ? Infinity
+    : Math.min(...[...ailments].map((ailment) => ailment.busySinceMs ?? Infinity));

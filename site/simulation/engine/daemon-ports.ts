@@ -2,15 +2,16 @@
 import { instantOf } from '../../../core/base/instant.ts';
 import type { DurableJournal } from '../../../core/daemon/journal/journal.ts';
 import { withoutHangs } from '../../../core/daemon/journal/journal-hang.ts';
-import type {
-  Clock,
-  ClusterPort,
-  Handlers,
-  Journal,
-  Log,
-  MemberPorts,
+import {
+  BUSY_AFTER_MS,
+  type Clock,
+  type ClusterPort,
+  type Handlers,
+  type Journal,
+  type Log,
+  type MemberPorts,
 } from '../../../core/ring/member/ports.ts';
-import { HEALTHY_HANDLER_MS, worst } from './ailments.ts';
+import { HEALTHY_HANDLER_MS, busySinceMs, worst } from './ailments.ts';
 import type { Due } from './events.ts';
 import { ROUNDING_MS, bootMs, momentOf, wallMs } from './host-clock.ts';
 import { type Host, reach } from './host.ts';
@@ -48,6 +49,7 @@ export function portsOf(
   const { run, name } = host;
   return {
     clock: clockOf(scene),
+    isBusy: () => ring.time.nowMs() - busySinceMs(host) >= BUSY_AFTER_MS,
     random: stream(ring.options.seed, `ports ${name} ${String(run)}`),
     datagrams: {
       send: (to, bytes) => {

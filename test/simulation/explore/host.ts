@@ -334,6 +334,7 @@ function contextOf(work: Work): TicketContext {
     ticketCount: 1,
     stops,
     unfit: null,
+    isBusy: false,
     isYielding: false,
     isGuarded: true,
   };

@@ -152,3 +152,20 @@ test.each([
   expect(counts['runs']).toBe(2);
   expect(steps).toEqual(['A revoke-requested', 'B grant-requested'].slice(0, count));
 });
+
+test('a move ends soon after the ticket has returned from a target that does not answer', async () => {
+  const times = new Map<string, number>();
+  const pause: PlanItem = { atMs: BEGIN_MS + 1200, kind: 'pause', host: 'B', forMs: 50_000 };
+  const plan = planWith('an arbitrator', [...moveBy('C'), pause]);
+  const hosts = plan.hosts.map((one) => (one.role === 'site' ? { ...one, stopMs: 1300 } : one));
+  const create = ({ nowMs }) => ({
+    observe: (seen) => {
+      if (seen.kind === 'logged') times.set(seen.event.event, nowMs());
+      if (seen.kind === 'resource') times.set(`${seen.host} ${seen.state}`, nowMs());
+    },
+  });
+  await runPlan({ ...plan, hosts }, { checkers: [{ name: 'times', create }] });
+  expect(times.get('A running')).toBeGreaterThan(pause.atMs);
+  // Each of its last three steps waits 5 s for a report of the target.
+  expect(times.get('move-ended') - times.get('A running')).toBeLessThan(16_000);
+});

@@ -10,7 +10,7 @@ import type { XmlElement } from '../../../../core/cluster/xml/element.ts';
 import type { TicketCommit } from '../../../../core/ring/member/ports.ts';
 import type { EmbeddedInput } from '../../../embedded/contract.ts';
 import type { EmbeddedState } from '../../../embedded/state.ts';
-import { HEALTHY_FSYNC_MS, hasAilment, worst } from '../ailments.ts';
+import { HEALTHY_FSYNC_MS, busySinceMs, hasAilment, worst } from '../ailments.ts';
 import type { Due } from '../events.ts';
 import { wallMs } from '../host-clock.ts';
 import type { ResourceState, TrueMoment } from '../resources.ts';
@@ -50,7 +50,7 @@ const PROBE_AFTER_MS = 2000;
 
 const diskFailure = problem('cib-file-write', 'cib.xml cannot be written');
 
-const isBusy = ({ host }: EmbeddedScene): boolean => hasAilment(host(), 'isMainThreadBusy');
+const isBusy = ({ host }: EmbeddedScene): boolean => busySinceMs(host()) < Infinity;
 
 /** A paused daemon has not yet learned that its agent has timed out. */
 const needsProbe = (

@@ -136,6 +136,7 @@ export function bench(options: BenchOptions = {}): Bench {
     remindedTickets: 1,
     ticketCount: 1,
     unfit: options.unfit ?? null,
+    isBusy: false,
     isYielding: false,
     isGuarded: options.isGuarded ?? true,
     stops,

@@ -213,6 +213,7 @@ class Run {
       remindedTickets: 1,
       ticketCount: 1,
       unfit: null,
+      isBusy: false,
       isYielding: false,
       isGuarded: true,
       stops: { longestMs: 0, isIdle: false },
