@@ -105,7 +105,9 @@ export function applyChanges(
 
 function applyPeers(member: Member, peers: MemberChanges['peers'], isReloaded: boolean): void {
   const before = new Map(member.peers);
-  member.peers.clear();
+  // A loop over the peers may be under way, and would meet one again that was deleted and added.
+  for (const id of before.keys())
+    if (isReloaded || peers.every((sent) => sent.member.id !== id)) member.peers.delete(id);
   for (const { member: sent, ...facts } of peers) {
     const peer = before.get(sent.id) ?? newPeer(sent);
     member.peers.set(sent.id, Object.assign(peer, facts, isReloaded ? { member: sent } : {}));

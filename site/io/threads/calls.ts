@@ -29,6 +29,8 @@ export interface EmbeddedCalls {
 export interface EmbeddedNews {
   readonly noteStops: (ticket: string, stops: TicketStops) => void;
   readonly giveUp: (tickets: readonly string[], reason: string) => void;
+  /** Puts all renewals so far into the mailbox. */
+  readonly flushRenewals: () => void;
   /** Another guard is connected, which may not be the process that gets the renewals. */
   readonly noteGuard: () => void;
 }

@@ -27,7 +27,11 @@ export function remoteEmbedded(
     noteSuccessors: (tickets) => tell('takeSuccessors', tickets),
     onGivingUp: (giveUp) => line.serve<Pick<EmbeddedNews, 'giveUp'>>({ giveUp }),
     onStops: (noteStops) => {
-      line.serve<Omit<EmbeddedNews, 'giveUp'>>({ noteStops, noteGuard: guard.close });
+      line.serve<Omit<EmbeddedNews, 'giveUp'>>({
+        noteStops,
+        noteGuard: guard.close,
+        flushRenewals: renewals.flush,
+      });
       tell('sendNews');
     },
   };

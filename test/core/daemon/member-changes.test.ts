@@ -25,3 +25,13 @@ test('a copy shows what the member shows, and gets only the tickets that have ch
   expect(copy.tickets.get('b')).toBe(slot);
   expect(slot?.state).toEqual(member.tickets.get('b')?.state);
 });
+
+test('a loop over the peers meets each one once, although the copy is updated meanwhile', () => {
+  const { member } = openRig(config).running;
+  const follow = followChanges(member);
+  const copy = applyChanges(null, structuredClone(follow(1)), member.setup);
+  const met = [];
+  for (const id of copy.peers.keys())
+    if (met.push(id) === 1) applyChanges(copy, structuredClone(follow(2)), member.setup);
+  expect(met).toEqual([...member.peers.keys()]);
+});
