@@ -16,8 +16,9 @@ if (require('node:worker_threads').isMainThread)
 
 const MODULE = '/run/busy.cjs';
 
-/** For a host of a lab, with `BUSY_MODULE` as its input. */
-export const RESTART_BLOCKABLE = `cat >${MODULE} && NODE_OPTIONS=--require=${MODULE} geo booth restart`;
+/** A line for a host of a lab, with `BUSY_MODULE` as its input. `command` starts the daemon. */
+export const blockable = (command: string): string =>
+  `cat >${MODULE} && NODE_OPTIONS=--require=${MODULE} ${command}`;
 
 /** A line for such a host. It fails unless the thread was still blocked at the end. */
 export const blockFor = (seconds: number): string =>

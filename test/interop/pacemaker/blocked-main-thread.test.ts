@@ -1,8 +1,8 @@
 /** The lease thread extends the end of the lease in Pacemaker by itself. */
 import { expect } from 'vitest';
-import { blockFor, BUSY_MODULE, RESTART_BLOCKABLE } from '../../support/busy-main-thread.ts';
+import { blockable, blockFor, BUSY_MODULE } from '../../support/busy-main-thread.ts';
 import { testWith } from '../../support/requirements.ts';
-import { onPacemakerRing, soleTicket, startDaemons } from './pacemaker-ring.ts';
+import { killDaemon, onPacemakerRing, soleTicket, startDaemons } from './pacemaker-ring.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'pacemaker', 'geobooth-build'] as const;
 const ticket = { ...soleTicket, expireSeconds: 30, acquireAfterSeconds: 10 };
@@ -11,7 +11,8 @@ testWith(needs, 'Pacemaker keeps the service while the main thread is blocked be
   onPacemakerRing([ticket], async (ring) => {
     const { one, lab } = ring;
     await startDaemons(ring);
-    await lab.say('site1', RESTART_BLOCKABLE, BUSY_MODULE);
+    await killDaemon(lab.host('site1'));
+    await lab.say('site1', blockable('booth daemon'), BUSY_MODULE);
     await lab.say('site1', 'booth grant -w T');
     await ring.untilRunning(one, ticket);
     const runs = await ring.runs(ticket);

@@ -1,7 +1,7 @@
 /** The manual's page on fast failovers, with a busy database. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { PATIENCE } from '../../lab/until.ts';
-import { blockFor, BUSY_MODULE, RESTART_BLOCKABLE } from '../../support/busy-main-thread.ts';
+import { blockable, blockFor, BUSY_MODULE } from '../../support/busy-main-thread.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { hostNames } from '../chapter/hosts.ts';
@@ -102,7 +102,8 @@ describeWith(needsWithDisks, 'fast failovers and moves', () => {
 
   test('at a failover time of 2 s, the main threads are blocked for 5 s, and no connection ends', async () => {
     await hosts.say(one, 'geo booth ticket tune db --failover 2s');
-    for (const host of hostNames) await hosts.say(host, RESTART_BLOCKABLE, BUSY_MODULE);
+    for (const host of hostNames)
+      await hosts.say(host, blockable('geo booth restart'), BUSY_MODULE);
     for (const blocked of [[one], hostNames]) {
       await untilProtected(hosts, one, 2);
       const block = () => Promise.all(blocked.map((host) => hosts.say(host, blockFor(5))));
