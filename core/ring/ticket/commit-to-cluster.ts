@@ -45,11 +45,11 @@ export function tryCommitGrant(turn: Turn): void {
     startCommit(turn, 'granted', context.self.id);
 }
 
-/** Lets the cluster confirm a grant that it has stored already. False: this site does not hold the ticket, or is giving it away. */
+/** Lets the cluster confirm a grant that it has been given already. False: this site does not hold the ticket, or is giving it away. */
 export function commitAgain(turn: Turn): boolean {
   const { role, commit, lease, revokeRequest, isSteppingDown } = turn.state;
   const isHeld = role === 'leader' && lease !== null && hasQuorumBehind(turn);
-  if (!isHeld || commit.stored !== 'granted' || revokeRequest !== null || isSteppingDown)
+  if (!isHeld || commit.wanted !== 'granted' || revokeRequest !== null || isSteppingDown)
     return false;
   startCommit(turn, 'granted', turn.context.self.id);
   return true;

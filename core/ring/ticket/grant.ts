@@ -64,6 +64,8 @@ function joinOwnGrant(turn: Turn, input: GrantInput): boolean {
   const { grantRequest, term } = turn.state;
   if (grantRequest?.id === OWN_REQUEST) {
     change(turn, { grantRequest: { ...grantRequest, id: input.request } });
+    // Like every grant, it is answered by a commit that begins after it.
+    commitAgain(turn);
     return true;
   }
   if (grantRequest !== null || !commitAgain(turn)) return false;

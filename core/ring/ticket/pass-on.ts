@@ -64,12 +64,15 @@ function renewSoon(turn: Turn, lastSentAt: Instant): void {
     change(turn, { nextRenewalAt: earlier(state.nextRenewalAt, dueAt) });
 }
 
-/** Call it after a REVOKE has been handled. `before`: the state until then, because a repeated message must start nothing. */
+/**
+ * Call it after a REVOKE has been handled. `before`: the state until then, because a repeated message must start nothing.
+ * A Pacemaker site waits for the grant of the move.
+ */
 export function takeOverIfPassedOn(turn: Turn, message: PeerMessage, before: TicketState): void {
   const { state, context } = turn;
   const isForThisSite = message.result === PASSED_ON && successorIn(message) === context.self.id;
   const isNews = state.holder !== before.holder && successorOf(state.holder) === context.self.id;
-  if (!isForThisSite || !isNews || state.grantRequest !== null) return;
+  if (!isForThisSite || !isNews || !context.isGuarded || state.grantRequest !== null) return;
   onGrantRequest(turn, {
     kind: 'grant',
     request: OWN_REQUEST,
