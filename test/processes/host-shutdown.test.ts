@@ -99,7 +99,7 @@ TimeoutStopSec=5
     const { code, stderr } = await host.run('systemctl start geobooth');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     // With the ticket here first, tying the resources to it stops none of those that already run.
-    await geo(there, `booth ticket grant t ${here}`);
+    await geo(there, `booth ticket grant t ${here} -w`);
     const agents = { first: 'ocf:test:slow', unit: 'systemd:page', second: 'ocf:test:slow' };
     for (const [name, agent] of Object.entries(agents))
       await geo(here, `resource create ${name} ${agent} --force --group g`);
