@@ -136,7 +136,7 @@ export function handoverOf(state: TicketState, context: TicketContext): Handover
   };
 }
 
-/** A holder counts from its last heartbeat. Any other site counts from this message, as if that were a heartbeat. */
+/** A site counts from this message, as if that were a heartbeat, because only a silent site may be assumed to have stopped. */
 function ownLeftMs(
   { lease, promise, role }: TicketState,
   { config, now, stops }: TicketContext,
@@ -144,8 +144,8 @@ function ownLeftMs(
 ): number {
   const beyondMs = own.overrunMs === Infinity ? 0 : own.overrunMs;
   if (own.state !== 'held' || promise === null) return config.expireMs + beyondMs;
-  // `acquire-after` may be too short, so it counts only from the last message. The heartbeats of a leader renew the promises.
-  const heardMs = config.isAcquireAfterSet && role !== 'leader' ? config.expireMs : -Infinity;
+  // A holder that has restarted may have a shorter promise than `acquire-after` was chosen for.
+  const heardMs = config.isAcquireAfterSet && role !== 'leader' ? config.expireMs : promise.spanMs;
   const renewedMs = Math.max(heardMs, msBetween(now, promise.until)) + beyondMs;
   if (lease === null) return renewedMs;
   // The running lease may be based on a longer `expire`, or on shorter stops.

@@ -86,8 +86,8 @@ export const leaseMutants: readonly Mutant[] = [
       },
       {
         file: 'core/ring/ticket/gate.ts',
-        find: 'msBetween(now, promise.until)) + beyondMs',
-        replace: 'msBetween(now, lease?.until ?? promise.until)) + beyondMs',
+        find: 'Math.max(heardMs, msBetween(now, promise.until))',
+        replace: 'msBetween(now, lease?.until ?? promise.until)',
       },
     ],
     seeds: 5,

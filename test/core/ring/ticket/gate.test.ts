@@ -127,6 +127,12 @@ describe('a holder declares its overrun', () => {
     expect(told(on, A)).toMatchObject({ state: 'held', overrunMs });
   });
 
+  test('its time counts from each message, also between two heartbeats', () => {
+    const on = granted({ config: unset });
+    expect(sent(on.wait(1000), 'heartbeat')).toEqual([]);
+    expect(told(on, A)).toMatchObject({ state: 'held', leftMs: D_MS });
+  });
+
   test('it renews at once when its stops grow, and tells its cluster when a quorum knows', () => {
     const on = granted({ config: unset });
     on.wait(100);
