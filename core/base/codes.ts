@@ -202,6 +202,7 @@ export const codes = {
     'lease-end-ignored': 'If the daemon dies, Pacemaker may never stop the resources of a ticket.',
     'too-many-tickets': 'The ring has more tickets than this site can hold, or can revoke before another site takes over.',
     'host-stopping': 'The site accepts no ticket, because its host is shutting down.',
+    'grant-too-late': 'The lease ended before its grant reached the cluster, because the daemon was paused or busy.',
     'seat-lost': 'Another node of this Pacemaker site has started the daemon, so this daemon exits.',
     'crm-ticket': '`crm_ticket` failed.',
     'crm-ticket-answer': 'The output of `crm_ticket` was not understood.',

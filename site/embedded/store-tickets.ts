@@ -4,7 +4,7 @@
  */
 import type { Instant } from '../../core/base/instant.ts';
 import { isRenewalOf } from '../../core/base/newest-lease.ts';
-import { type Problem, err, ok, type Result } from '../../core/base/problem.ts';
+import { type Problem, err, ok, problem, type Result } from '../../core/base/problem.ts';
 import type { TicketChange } from '../../core/cluster/cib/patch-ticket.ts';
 import {
   isForMove,
@@ -28,7 +28,10 @@ import { refusalWithoutGuard } from './unguarded.ts';
 /** Applies grants and revokes, and answers the request when they are on disk. */
 export function commitTickets(turn: Turn, request: number, asked: readonly TicketCommit[]): void {
   const settled = asked.flatMap((change) => {
-    const failure = refusalWithoutGuard(turn, change) ?? refusalWhileLeaving(turn, change);
+    const failure =
+      refusalWhenLate(turn.state, change, turn.moment.now) ??
+      refusalWithoutGuard(turn, change) ??
+      refusalWhileLeaving(turn, change);
     return failure === null ? [] : [{ ticket: change.ticket, failure }];
   });
   const refused = new Set(settled.map(({ ticket }) => ticket));
@@ -73,6 +76,18 @@ export function renewTickets(turn: Turn, renewals: readonly TicketCommit[]): voi
 export function renewed({ leases }: EmbeddedState, change: TicketCommit): TicketCommit {
   const renewal = leases.get(change.ticket);
   return renewal !== undefined && isRenewalOf(change, renewal) ? renewal : change;
+}
+
+/** R6: a grant can wait in a paused daemon until its lease has ended, and another site holds the ticket. */
+export function refusalWhenLate(
+  state: EmbeddedState,
+  change: TicketCommit,
+  now: Instant,
+): Problem | null {
+  const { ticket, granted, stopAt, leaseUntil } = renewed(state, change);
+  if (!granted || (stopAt ?? leaseUntil ?? Infinity) > now) return null;
+  const message = `ticket ${ticket} is refused: its lease ended before the grant reached the cluster`;
+  return problem('grant-too-late', message);
 }
 
 function noteGrants(

@@ -374,6 +374,19 @@ describe('a renewal', () => {
     expect(host.calls.slice(2)).toEqual(['stop httpd', 'stop ip']);
   });
 
+  it.each([
+    ['is needed by a grant that arrives after its own deadline', false, 'grant-too-late'],
+    ['lets such a grant be stored', true, undefined],
+  ])('%s', (_title, isRenewed, code) => {
+    const host = guarded();
+    const lease = leaseUntil(host, 1000);
+    pass(host, 5000);
+    if (isRenewed) renew(host, leaseUntil(host, 1000));
+    const request = commit(host, 'T', true, lease);
+    expect(host.commits.get(request)?.[0]?.failure?.code).toBe(code);
+    expect(host.state.cib.tickets.get('T')?.isGranted === true).toBe(isRenewed);
+  });
+
   it('starts nothing before its grant, and then counts in place of that', () => {
     const host = guarded();
     const first = leaseUntil(host, 1000);

@@ -3,6 +3,7 @@
  * in front of the cluster and for each ticket separately, because the ring must tolerate that of every cluster. Renewals
  * go to the guard directly.
  */
+import type { Instant } from '../../../../core/base/instant.ts';
 import { isRenewalOf } from '../../../../core/base/newest-lease.ts';
 import { err, ok, problem } from '../../../../core/base/problem.ts';
 import type {
@@ -10,7 +11,7 @@ import type {
   CommitOutcome,
   TicketCommit,
 } from '../../../../core/ring/member/ports.ts';
-import { renewed } from '../../../embedded/store-tickets.ts';
+import { refusalWhenLate, renewed } from '../../../embedded/store-tickets.ts';
 import { storedTickets } from '../../../embedded/stored-tickets.ts';
 import type { Due } from '../events.ts';
 import type { ClusterDaemon, ClusterScene } from '../site-cluster.ts';
@@ -64,7 +65,7 @@ export function embeddedPort(
     commit: (changes, done) => {
       for (const change of changes)
         inTurn(change.ticket, () => {
-          commit(scene, run, change, done);
+          commit({ ...scene, now: daemon.clock.now() }, run, change, done);
         });
     },
     setAttribute: (change, done) => {
@@ -114,7 +115,7 @@ const asDeclared = ({ isInstant }: PortScene, change: TicketCommit): TicketCommi
   change.declaredStopMs === 0 && isInstant() ? { ...change, declaredStopMs: INSTANT_MS } : change;
 
 function commit(
-  scene: PortScene,
+  scene: PortScene & { readonly now: Instant },
   run: EmbeddedRun,
   change: TicketCommit,
   done: (all: readonly CommitOutcome[]) => void,
@@ -128,7 +129,7 @@ function commit(
   if (failure === 'before') return done([{ ticket, failure: down }]);
   // A new grant takes effect when it is on disk, everything else at once.
   const isNew = granted && !isGranted(ticket);
-  if (!isNew) onStored();
+  if (!isNew && refusalWhenLate(run.state(), change, scene.now) === null) onStored();
   run.commit(asDeclared(scene, change), (outcomes) => {
     if (isNew && isGranted(ticket) && outcomes.every((one) => one.failure === null)) onStored();
     run.later(() => {
