@@ -66,11 +66,23 @@ function joinOwnGrant(turn: Turn, input: GrantInput): boolean {
     change(turn, { grantRequest: { ...grantRequest, id: input.request } });
     // Like every grant, it is answered by a commit that begins after it.
     commitAgain(turn);
+    standAgainIfRefused(turn);
     return true;
   }
   if (grantRequest !== null || !commitAgain(turn)) return false;
   change(turn, { grantRequest: requestOf(turn, input, term) });
   return true;
+}
+
+/** A voter that was asked before it knew of the hand-over has refused for a whole lease. By now a quorum knows of it. */
+function standAgainIfRefused(turn: Turn): void {
+  const { election, plannedElection } = turn.state;
+  const isRefused =
+    election === null ? plannedElection?.reason === 'admin' : election.refusals.length > 0;
+  if (!isRefused) return;
+  abandonElection(turn);
+  change(turn, { failedElections: 0 });
+  standForElection(turn, 'admin');
 }
 
 function requestOf({ context }: Turn, input: GrantInput, electedTerm: number | null): GrantRequest {

@@ -106,8 +106,8 @@ describe('the successor', () => {
     isHandedOver: true,
     isUnlessRevoked: true,
   } as const;
-  const standing = () => {
-    const on = following();
+  const standing = (options?: BenchOptions) => {
+    const on = following(options);
     on.hear(B, { ...revoke, result: PASSED_ON });
     return on;
   };
@@ -134,6 +134,36 @@ describe('the successor', () => {
     expect(on.state().grantRequest?.id).toBe(OWN_REQUEST);
     on.give(grant);
     expect(answersTo(7, win(on))).toEqual(['success']);
+  });
+
+  test.each([
+    ['no voter has refused', [], 0],
+    ['a voter has refused before it knew of the hand-over', [C], 1],
+    ['such refusals have ended the election', [B, C], 1],
+  ])('when the grant comes and %s, it asks for votes as often as needed', (_, voters, count) => {
+    const on = standing();
+    for (const voter of voters)
+      on.hear(voter, {
+        command: 'rejected',
+        request: 'req-vote',
+        result: 'term-still-valid',
+        leader: B.id,
+        term: 3,
+        validForMs: 9000,
+      });
+    expect(sent(on.give(grant), 'req-vote')).toHaveLength(count);
+    expect(answersTo(7, win(on))).toEqual(['success']);
+  });
+
+  test('does not stand after its handler has refused, although the grant has come meanwhile', () => {
+    const on = standing({ config: { handler: { path: '/bin/check', args: [] } } });
+    const effects = [
+      on.give(grant),
+      on.give({ kind: 'handler-exited', isSuccess: false, detail: 'exit code 1' }),
+      on.wait(5000),
+    ].flat();
+    expect(answersTo(7, effects)).toEqual(['handler-failed']);
+    expect(sent(effects, 'req-vote')).toEqual([]);
   });
 
   test('lets its cluster confirm a grant that comes afterwards', () => {
