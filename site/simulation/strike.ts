@@ -3,6 +3,7 @@ import { assert, unreachable } from '../../core/base/assert.ts';
 import { seededRandom } from '../../core/base/random.ts';
 import { journalPath } from '../../core/daemon/journal/journal.ts';
 import { ail, blockMainThread, only } from './ail.ts';
+import { busySinceMs } from './engine/ailments.ts';
 import {
   STATE_DIR,
   continueProcess,
@@ -156,9 +157,10 @@ function changeService(
   service[count] += 1;
   embedded?.reconfigure();
   const end = (): void => {
-    // An operator changes an embedded cluster through its daemon, and has to wait while that is paused or down.
-    const isDown = fault.kind === 'maintenance' && host.running === null;
-    if (embedded !== null && (host.paused !== null || isDown))
+    // An operator changes an embedded cluster through its daemon, and has to wait while that is paused, busy or down.
+    const isAway =
+      fault.kind === 'maintenance' && (host.running === null || busySinceMs(host) < Infinity);
+    if (embedded !== null && (host.paused !== null || isAway))
       return void ring.time.after(100, end);
     service[count] -= 1;
     if (fault.kind === 'maintenance') service.maintenanceEndedAtMs = ring.time.nowMs();
