@@ -19,6 +19,8 @@ export type EndSignal = 'SIGTERM' | 'SIGKILL';
 export interface LeftoverCheck {
   readonly agentOutcome: OperationOutcome;
   readonly isStop: boolean;
+  /** The result of `pidsBefore`. */
+  readonly earlierPids: readonly number[];
   readonly termAtMs: number;
   readonly killAtMs: number;
   readonly endAtMs: number;
@@ -44,19 +46,35 @@ const GRACEFUL_SHARE = 2 / 3;
 const DYING_MS = 1000;
 
 /**
- * Call it when the agent has ended, `nowMs` after the operation began. `spentMs`: how much of the declared time an earlier stop has used.
- * null: the outcome stands, because the agent does not say that the resource is stopped.
+ * The processes that cannot be helpers of a probe, because they exist before it begins. The probe does not wait for them: it may be
+ * all that delays the stop of a resource whose ticket is gone. Recurring monitors are too frequent to read the group each time.
  */
+export const pidsBefore = (
+  { action, intervalMs }: AgentOperation,
+  readGroup: () => readonly OwnedProcess[],
+): readonly number[] =>
+  action === 'monitor' && intervalMs === 0 ? readGroup().flatMap(({ pid }) => pid || []) : [];
+
+export interface CheckStart {
+  /** Since the operation began. */
+  readonly nowMs: number;
+  /** How much of the declared time an earlier stop has used. */
+  readonly spentMs?: number | undefined;
+  readonly earlierPids?: readonly number[];
+}
+
+/** Call it when the agent has ended. null: the outcome stands, because the agent does not say that the resource is stopped. */
 export function beginCheck(
   operation: AgentOperation,
   agentOutcome: OperationOutcome,
-  { nowMs, spentMs = 0 }: { readonly nowMs: number; readonly spentMs?: number | undefined },
+  { nowMs, spentMs = 0, earlierPids = [] }: CheckStart,
 ): LeftoverCheck | null {
   if (!saysStopped(operation, agentOutcome)) return null;
   const leftMs = Math.max(0, operation.timeoutMs - spentMs - nowMs);
   return {
     agentOutcome,
     isStop: operation.action === 'stop',
+    earlierPids,
     termAtMs: nowMs + Math.min(HELPERS_MS, (leftMs * GRACEFUL_SHARE) / 2),
     killAtMs: nowMs + leftMs * GRACEFUL_SHARE,
     endAtMs: operation.timeoutMs,
@@ -75,7 +93,9 @@ export function stepCheck(
     const ended = sent === null ? {} : { leftovers: `${sent.to}, ended with ${sent.signal}` };
     return { kind: 'done', outcome: { ...agentOutcome, ...ended } };
   }
-  if (nowMs < termAtMs) return { kind: 'wait', check, signal: null, untilMs: termAtMs };
+  const earlier = new Set(check.earlierPids);
+  const mayBeHelpers = nowMs < termAtMs && !left.some(({ pid }) => earlier.has(pid));
+  if (mayBeHelpers) return { kind: 'wait', check, signal: null, untilMs: termAtMs };
   if (!check.isStop)
     return failed(check, `its agent says that it is stopped, but it still has ${listed(left)}`);
   if (sent?.signal === 'SIGKILL' && nowMs >= endAtMs)

@@ -12,6 +12,7 @@ import type { ProgramEnd } from '../../../core/host/bounded-program.ts';
 import {
   beginCheck,
   leftoversAmong,
+  pidsBefore,
   stepCheck,
 } from '../../../core/cluster/transition/leftovers.ts';
 import { ownGroupOf, processesIn, removeGroup, signalLeftovers } from '../kill/control-group.ts';
@@ -38,10 +39,11 @@ export async function inOwnGroup(
   if (group === null) return runAgent(sequence.run);
   // An agent may wait a long time for processes that it then leaves behind, and there is no time to let it wait again.
   const isAnswered = call.spentMs !== undefined && existsSync(join(group, STOPPED_MARK));
+  const earlierPids = pidsBefore(operation, () => processesIn(group));
   const said = isAnswered
     ? answered(OCF.success)
     : await runAgent((program) => sequence.run(withGroup(group, operation, program)));
-  const outcome = await withoutLeftovers(call, group, said);
+  const outcome = await withoutLeftovers(call, group, said, earlierPids);
   const hasStopped =
     operation.action === 'stop' && outcome.status === 'done' && outcome.returnCode === 0;
   if (hasStopped) removeGroup(group);
@@ -116,14 +118,15 @@ function carriedVariables(environment: SequencedProgram['environment']): {
 /** The pause grows with the wait, because most helpers end within milliseconds, and a server may need minutes. */
 const pollMs = (waitedMs: number): number => Math.min(50, 1 + waitedMs / 4);
 
-/** Returns the outcome of the agent as it stands once the processes in the group are taken into account. */
+/** Returns the outcome of the agent as it stands once the processes in the group are taken into account. By default, the agent has run outside the group. */
 export async function withoutLeftovers(
   { operation, sequence, spentMs }: AgentCall,
   group: string,
   said: OperationOutcome,
+  earlierPids: readonly number[] = pidsBefore(operation, () => processesIn(group)),
 ): Promise<OperationOutcome> {
   const beganMs = sequence.elapsedMs();
-  let check = beginCheck(operation, said, { nowMs: beganMs, spentMs });
+  let check = beginCheck(operation, said, { nowMs: beganMs, spentMs, earlierPids });
   if (check === null || operation.keepsLeftovers === true) return said;
   while (sequence.cause() !== 'cancelled') {
     // The time is read first, so a stall of this process cannot make an old list look like that of the deadline.

@@ -6,6 +6,7 @@ import type {
 import {
   beginCheck,
   type LeftoverCheck,
+  pidsBefore,
   stepCheck,
 } from '../../../../core/cluster/transition/leftovers.ts';
 import type { TrueTime } from '../events.ts';
@@ -28,6 +29,7 @@ export function runChecked(
 ): () => void {
   const beganAtMs = time.nowMs();
   const group = agents.groupOf(operation.resource);
+  const earlierPids = pidsBefore(operation, group.processes);
   const step = (check: LeftoverCheck): void => {
     const next = stepCheck(check, group.processes(), time.nowMs() - beganAtMs);
     if (next.kind === 'done') return done(next.outcome);
@@ -43,7 +45,8 @@ export function runChecked(
   return agents.run(operation, (outcome) => {
     if (group.processes().length === 0) return done(outcome);
     inProcess(() => {
-      const check = beginCheck(operation, outcome, { nowMs: time.nowMs() - beganAtMs, spentMs });
+      const nowMs = time.nowMs() - beganAtMs;
+      const check = beginCheck(operation, outcome, { nowMs, spentMs, earlierPids });
       if (check === null) done(outcome);
       else step(check);
     });

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import {
   beginCheck,
   leftoversAmong,
+  pidsBefore,
   stepCheck,
 } from '../../../../core/cluster/transition/leftovers.ts';
 import { operationOf } from '../../../site/io/agents-on-disk.ts';
@@ -23,11 +24,11 @@ function play({
   spentMs = 0,
   endsAtMs = Infinity,
   endsAfter = {},
+  before = [],
 }) {
-  let check = beginCheck(operationOf('any', action, { timeoutMs: 9000 }), said(code), {
-    nowMs,
-    spentMs,
-  });
+  const operation = operationOf('any', action, { timeoutMs: 9000 });
+  const earlierPids = pidsBefore(operation, () => before);
+  let check = beginCheck(operation, said(code), { nowMs, spentMs, earlierPids });
   const signals = {};
   let terms = 0;
   for (let atMs = nowMs; atMs < 20_000; atMs += 10) {
@@ -107,6 +108,29 @@ test('a monitor that misses a process fails, and kills nothing', () => {
   const end = play({ action: 'monitor', code: 7 });
   expect(end.returnCode).toBe(1);
   expect(end.signals).toEqual({});
+});
+
+test.each([
+  [
+    'a probe does not wait for a process that is older',
+    'monitor',
+    [worker],
+    { returnCode: 1, atMs: 0 },
+  ],
+  [
+    'a probe waits for its own helper',
+    'monitor',
+    [{ ...worker, pid: 19 }],
+    { returnCode: 7, atMs: 50 },
+  ],
+  [
+    'a stop waits for a process that is older',
+    'stop',
+    [worker],
+    { returnCode: 7, atMs: 50, terms: 0 },
+  ],
+])('%s', (_, action, before, end) => {
+  expect(play({ action, code: 7, before, endsAtMs: 50 })).toMatchObject(end);
 });
 
 test('shared daemons and their descendants are no leftovers', () => {
