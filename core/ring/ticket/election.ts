@@ -13,6 +13,7 @@ import { isBehind } from '../wire/copies.ts';
 import type { Reason } from '../wire/message.ts';
 import { waiveFloorIfForced } from './floor.ts';
 import { ownPromise } from './lease-length.ts';
+import { isHandedOverTo } from './successor.ts';
 import {
   isSite,
   isWholeRingMarked,
@@ -207,10 +208,12 @@ export function countVote(turn: Turn, message: PeerMessage): void {
 
 /** Counts a refusal; `validForMs` says how long the promise of that member lasts, 0 if it has none. */
 export function countRefusal(turn: Turn, message: PeerMessage): void {
-  const { election } = turn.state;
+  const { election, holder } = turn.state;
   if (election === null || election.refusals.some(({ member }) => member === message.from)) return;
-  const { now, config } = turn.context;
-  const waitMs = Math.min(Math.max(message.validForMs, RETRY_MS_MIN), config.expireMs);
+  const { now, config, self } = turn.context;
+  const isEndedPromise = message.isMarked && isHandedOverTo(self.id, holder, message.term);
+  const longestMs = isEndedPromise ? config.timeoutMs : config.expireMs;
+  const waitMs = Math.min(Math.max(message.validForMs, RETRY_MS_MIN), longestMs);
   const refusal: Refusal = { member: message.from, retryAt: after(now, waitMs) };
   change(turn, { election: { ...election, refusals: [...election.refusals, refusal] } });
   evaluateElection(turn);

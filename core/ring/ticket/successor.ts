@@ -13,6 +13,10 @@ import type { Holder, TicketState } from './state.ts';
 export const successorOf = (holder: Holder): MemberId | null =>
   holder.kind === 'member' ? (holder.successor ?? null) : null;
 
+/** A hand-over to that site has ended the promises of that term. A voter drops its own as soon as it hears of it. */
+export const isHandedOverTo = (site: MemberId, holder: Holder, term: number): boolean =>
+  holder.kind === 'member' && holder.successor === site && term <= holder.term;
+
 /** The successor that a REVOKE names; null: it is an operator's revoke, or comes from an older release. */
 export const successorIn = ({ command, isMarked, leader }: PeerMessage): MemberId | null =>
   command === 'revoke' && isMarked ? leader : null;

@@ -136,21 +136,31 @@ describe('the successor', () => {
     expect(answersTo(7, win(on))).toEqual(['success']);
   });
 
+  const refusal = {
+    command: 'rejected',
+    request: 'req-vote',
+    result: 'term-still-valid',
+    leader: B.id,
+    term: 3,
+    validForMs: 9000,
+  } as const;
+
+  test.each([
+    ['soon if the voters did not know of the hand-over', 3, true],
+    ['after their promises if those belong to a later term', 4, false],
+  ])('without the grant, asks again %s', (_, term, isSoon) => {
+    const on = standing();
+    for (const voter of [B, C]) on.hear(voter, { ...refusal, term });
+    expect(sent(on.wait(4000), 'req-vote').length > 0).toBe(isSoon);
+  });
+
   test.each([
     ['no voter has refused', [], 0],
     ['a voter has refused before it knew of the hand-over', [C], 1],
     ['such refusals have ended the election', [B, C], 1],
   ])('when the grant comes and %s, it asks for votes as often as needed', (_, voters, count) => {
     const on = standing();
-    for (const voter of voters)
-      on.hear(voter, {
-        command: 'rejected',
-        request: 'req-vote',
-        result: 'term-still-valid',
-        leader: B.id,
-        term: 3,
-        validForMs: 9000,
-      });
+    for (const voter of voters) on.hear(voter, refusal);
     expect(sent(on.give(grant), 'req-vote')).toHaveLength(count);
     expect(answersTo(7, win(on))).toEqual(['success']);
   });
