@@ -105,13 +105,13 @@ export function noteGuardLost(turn: Turn): void {
   emit(turn, { kind: 'change', change: { kind: 'guard' } });
 }
 
-/** When the guard must next hear about a ticket whose resources are being stopped. */
+/** When the guard must next hear about a ticket whose resources are being stopped. A ticket that is held again keeps its time until the ring commits it. */
 export const nextGuardSignAt = (state: EmbeddedState): Instant | null =>
   !hasHadGuard(state)
     ? null
     : earliest(
-        [...state.guard.pendingStops.values()].map(({ actAt, isDraining, limitAt }) =>
-          isDraining && limitAt !== null && actAt < limitAt
+        [...state.guard.pendingStops].map(([ticket, { actAt, isDraining, limitAt }]) =>
+          isDraining && limitAt !== null && actAt < limitAt && !isHeldNow(state, ticket)
             ? after(actAt, DRAIN_SIGN_MS - DRAIN_PATIENCE_MS)
             : null,
         ),

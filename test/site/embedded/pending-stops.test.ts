@@ -211,6 +211,18 @@ describe('the guard (R14)', () => {
     expect(host.calls).toEqual([]);
   });
 
+  it('keeps its time if a move turns back during a stop, and the daemon sleeps until the ring commits', () => {
+    const status =
+      '<tickets><ticket_state id="T" granted="true" standby="true" standby-for-move="true"/></tickets>';
+    const host = boot(site(status), { isGuarded: true, running: ['ip'], hanging: ['stop ip'] });
+    give(host, { kind: 'guard-there', owed: ['T'] });
+    give(host, { kind: 'attribute', request: 1, ticket: 'T', name: 'standby', value: 'false' });
+    pass(host, 2500);
+    expect(told(host).at(-1)).toBe('owe T in 500 draining: httpd,ip');
+    commit(host, 'T', true, leaseOf(host, 5000));
+    expect(told(host).at(-1)).toBe('owe T in 5000: httpd,ip');
+  });
+
   it('that acted has everything looked at again', () => {
     const host = guarded();
     commit(host, 'T', true, leaseOf(host, 10_000));
