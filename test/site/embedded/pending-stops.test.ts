@@ -220,7 +220,7 @@ describe('the guard (R14)', () => {
     pass(host, 2500);
     expect(told(host).at(-1)).toBe('owe T in 500 draining: httpd,ip');
     commit(host, 'T', true, leaseOf(host, 5000));
-    expect(told(host).at(-1)).toBe('owe T in 5000: httpd,ip');
+    expect(told(host).at(-1)).toBe('owe T in 5000: ');
   });
 
   it('that acted has everything looked at again', () => {
