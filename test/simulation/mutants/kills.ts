@@ -66,7 +66,7 @@ export const killMutants: readonly Mutant[] = [
     name: 'trusts-the-probe',
     rule: 'R14',
     recreates: 'a resource counts as stopped if a probe says so, although its workers still run',
-    edits: [{ file: LEFTOVERS, find: "action === 'monitor' &&", replace: 'false &&' }],
+    edits: [{ file: LEFTOVERS, find: "action === 'monitor' &&\n", replace: 'false &&\n' }],
     scenarios: ['crash-leaves-processes'],
     seeds: 10,
     theme: 'crash-leaves-processes',
