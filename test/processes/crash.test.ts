@@ -195,8 +195,15 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members', () => {
     holder.signal('SIGCONT');
     await queued;
     await waitForLeader(ring, ring.addressOf(2));
+    // The answer of the daemon can arrive before its log does.
+    const [first, second] = await waitUntil('two lines in the log', () => {
+      const lines = holder
+        .log()
+        .slice(seen)
+        .filter(({ level }) => level !== 'debug');
+      return lines.length >= 2 ? lines : null;
+    });
     const after = holder.log().slice(seen);
-    const [first, second] = after.filter(({ level }) => level !== 'debug');
     expect(first?.event, JSON.stringify(after)).toBe('lease-lost');
     expect(first?.message).toMatch(/expired \d+ ms ago while this process was paused/);
     expect(second).toMatchObject({ event: 'state', isHeldHere: false });
